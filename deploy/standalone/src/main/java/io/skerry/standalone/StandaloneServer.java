@@ -4,9 +4,11 @@ import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
@@ -85,8 +87,9 @@ public final class StandaloneServer implements AutoCloseable {
         }
       }
     } catch (ConfigException | StartRefusedException e) {
-      if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
-        throw ProvisionException.of(node.name() + ": " + e.getMessage());
+      if (!(e instanceof StartRefusedException refusal
+          && refusal.code() == RefusalCode.NODE_REMOVED)) {
+        throw ProvisionException.of(node.name() + ": " + Daemon.describe(e));
       }
       layout.markRemoved(node.name());
       stopRemoved(node, running.getFirst());
@@ -109,7 +112,7 @@ public final class StandaloneServer implements AutoCloseable {
                 stopRemoved(node, server);
               } else {
                 LOG.error("the metadata server has failed", cause);
-                onFailure.accept(node.name() + ": " + cause.getMessage());
+                onFailure.accept(node.name() + ": " + Daemon.describe(cause));
               }
             });
   }

@@ -127,7 +127,7 @@ public final class AsyncSiteReport {
                 NoticeCode.ASYNC_SITE_MAY_LEAD,
                 Subject.namespace(namespace.name()),
                 ("commits wait for site %s whenever its metadata voter is the leader; set"
-                     + " leader-site to a synchronous site")
+                        + " leader-site to a synchronous site")
                     .formatted(site)))
         : Optional.empty();
   }

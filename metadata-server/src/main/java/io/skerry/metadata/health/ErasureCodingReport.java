@@ -122,7 +122,7 @@ public final class ErasureCodingReport {
               Subject.of(Subject.Kind.PLACEMENT_GROUPS),
               groupsOf(vulnerable),
               ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two"
-                   + " sites, rs-4-2 for three): %s")
+                      + " sites, rs-4-2 for three): %s")
                   .formatted(vulnerable.size(), formatStripes(vulnerable))));
     }
     return lines;

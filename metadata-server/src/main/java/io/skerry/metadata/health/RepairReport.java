@@ -402,7 +402,7 @@ final class RepairReport {
             Subject.of(Subject.Kind.PLACEMENT_GROUPS),
             subjects(moving),
             ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks:"
-                 + " %d of %d placement groups, %d replica(s) left to copy")
+                    + " %d of %d placement groups, %d replica(s) left to copy")
                 .formatted(
                     used.getMin(),
                     used.getMax(),
@@ -426,7 +426,7 @@ final class RepairReport {
               Subject.of(Subject.Kind.PLACEMENT_GROUPS),
               subjects(replicas),
               ("%d placement group(s) span fewer sites or racks than possible; waiting for"
-                   + " rebalancing to find free space: %s")
+                      + " rebalancing to find free space: %s")
                   .formatted(replicas.size(), formatGroups(replicas))));
     }
     if (!shards.isEmpty()) {

@@ -8,6 +8,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.security.AvailableMasterKeys;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
@@ -131,7 +132,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     void onRemoved();
 
     /// Called when the server cannot join and must stop. `reason` is one line for the operator.
-    void onRejected(String reason);
+    void onRejected(RefusalCode code, String reason);
 
     /// Returns the addresses at which to look for the leader.
     List<String> candidates();
@@ -255,6 +256,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         keyVerified = self.canUnwrap(challenge.wrapped());
         if (!keyVerified) {
           onRejected(
+              RefusalCode.MASTER_KEY_WRONG,
               "the master key cannot unwrap this cluster's secrets; check that it belongs to this"
                   + " cluster");
         }
@@ -263,18 +265,19 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         stopped = true;
         self.onRemoved();
       }
-      case Response.Rejected rejected -> onRejected(rejected.reason());
+      case Response.Rejected rejected ->
+          onRejected(RefusalCode.REJECTED_BY_CLUSTER, rejected.reason());
     }
   }
 
   /// Only a joining server stops when rejected. An existing member keeps serving and retries.
-  private void onRejected(String reason) {
+  private void onRejected(RefusalCode code, String reason) {
     GroupReplica root = groups.root();
     if (member || !root.voters().isEmpty() || !root.learners().isEmpty()) {
       throw new IllegalStateException("the root group leader rejected the heartbeat: " + reason);
     }
     stopped = true;
-    self.onRejected(reason);
+    self.onRejected(code, reason);
   }
 
   /// Returns the next possible leader, round-robin.

@@ -58,7 +58,8 @@ final class FeedAccessFilter {
       // The caller chooses the ID, so the error must not describe the inode.
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "Permission denied: watching requires search permission on the whole path");
+          ErrorCode.PERMISSION_DENIED.explain(
+              "watching requires search permission on the whole path"));
     }
     return true;
   }

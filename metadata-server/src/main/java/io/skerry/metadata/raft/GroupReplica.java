@@ -426,10 +426,8 @@ public final class GroupReplica implements AutoCloseable {
       }
       events.close();
       throw new StoreRefusedException(
-          "Raft log or vote in "
-              + settings.directory()
-              + " cannot be opened; move this group's whole directory aside and restart the server"
-              + " to fetch the state from its peers");
+          "Raft log or vote in " + settings.directory() + " cannot be opened",
+          StoreRefusedException.RESYNC);
     }
     lease.onNodeStarted();
   }

@@ -16,10 +16,6 @@ final class RaftFiles {
   /// The file in which JRaft persists the term and vote.
   private static final String VOTE_FILE = "raft_meta";
 
-  private static final String REMEDY =
-      "; move this group's whole directory aside and restart the server to fetch the state from its"
-          + " peers";
-
   private RaftFiles() {}
 
   /// Rejects a replica that has applied entries but has lost its log or vote. It would otherwise
@@ -30,7 +26,8 @@ final class RaftFiles {
     boolean fresh = store.appliedIndex() == 0;
     if (!fresh && !Files.isDirectory(directory.resolve(NodeTuning.LOG))) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " is missing its Raft log" + REMEDY);
+          "metadata state in " + directory + " is missing its Raft log",
+          StoreRefusedException.RESYNC);
     }
     requireVote(directory, fresh);
   }
@@ -51,7 +48,8 @@ final class RaftFiles {
       requireReadable(vote);
     } else if (!fresh) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " is missing its Raft vote file " + vote + REMEDY);
+          "metadata state in " + directory + " is missing its Raft vote file " + vote,
+          StoreRefusedException.RESYNC);
     }
   }
 
@@ -75,7 +73,8 @@ final class RaftFiles {
     try {
       new ProtoBufFile(vote.toString()).load();
     } catch (IOException | RuntimeException e) {
-      throw new StoreRefusedException("Raft vote file " + vote + " is corrupt" + REMEDY, e);
+      throw new StoreRefusedException(
+          "Raft vote file " + vote + " is corrupt", StoreRefusedException.RESYNC, e);
     }
   }
 }

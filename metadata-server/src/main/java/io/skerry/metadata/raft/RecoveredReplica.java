@@ -93,9 +93,11 @@ public final class RecoveredReplica implements AutoCloseable {
           replica.close();
         }
       }
-    } catch (StoreRefusedException | CodecException e) {
-      // Drop the advice after the semicolon, which assumes that the server still has peers.
-      throw new IOException(String.valueOf(e.getMessage()).split(";", 2)[0], e);
+    } catch (StoreRefusedException e) {
+      // The remedy assumes that the server still has peers.
+      throw new IOException(e.problem(), e);
+    } catch (CodecException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

@@ -4,6 +4,8 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,8 @@ final class BootstrapFile {
           || material.incarnation() != config.incarnation()
           || material.dataGroups() != config.dataGroups()) {
         throw new StartRefusedException(
+            RefusalCode.BOOTSTRAP_FILE_UNUSABLE,
+            Subject.metadataServer(config.node()),
             ("bootstrap file %s does not match the configuration: it is for cluster %s,"
                     + " incarnation %d, with %d data groups")
                 .formatted(
@@ -46,7 +50,11 @@ final class BootstrapFile {
       }
       return Optional.of(material);
     } catch (IOException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.BOOTSTRAP_FILE_UNUSABLE,
+          Subject.metadataServer(config.node()),
+          String.valueOf(e.getMessage()),
+          e);
     }
   }
 

@@ -4,6 +4,8 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.store.Directories;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +44,8 @@ final class BootstrapMarkers {
   void requireData() throws StartRefusedException {
     if (Files.exists(startedMarker()) && isEmpty(config.dataDir())) {
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_EMPTIED,
+          Subject.localPath(config.dataDir()),
           ("data directory %s is empty, but this server has run before (%s); mount its volume. If"
                + " the volume is lost, run skerry node remove %s --lost and join under a new name,"
                + " or restore a backup if the cluster has no quorum")
@@ -71,6 +75,8 @@ final class BootstrapMarkers {
         && !Files.exists(bootstrapMarker(group))
         && !Files.isWritable(dir)) {
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(dir),
           dir + " must be writable: a single initial server stores its bootstrap markers there");
     }
   }

@@ -11,6 +11,8 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.security.MasterKey;
 import io.skerry.metadata.security.SecretFiles;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.io.IOException;
@@ -65,9 +67,14 @@ final class ClusterInit {
       dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of());
       return new Result(cluster, incarnation);
     } catch (KeyServiceException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.KEY_SERVICE_UNAVAILABLE, Subject.CLUSTER, String.valueOf(e.getMessage()), e);
     } catch (IOException | GeneralSecurityException e) {
-      throw new StartRefusedException("cannot create the cluster: " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
+          "cannot create the cluster: " + e,
+          e);
     }
   }
 
@@ -78,7 +85,10 @@ final class ClusterInit {
     }
     KeyStore store = KeyStore.open(file);
     if (!store.isRemote()) {
-      throw new StartRefusedException(file + " already exists; refusing to overwrite it");
+      throw new StartRefusedException(
+          RefusalCode.OUTPUT_REFUSED,
+          Subject.localPath(file),
+          file + " already exists; refusing to overwrite it");
     }
     return store.newest();
   }

@@ -13,6 +13,8 @@ import io.skerry.metadata.security.KeyServiceException;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.io.IOException;
@@ -52,9 +54,14 @@ final class ClusterRestore {
         return result;
       }
     } catch (IOException | KeyServiceException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED, Subject.CLUSTER, String.valueOf(e.getMessage()), e);
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException("cannot load the CA from the backup: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
+          "cannot load the CA from the backup: " + e.getMessage(),
+          e);
     } finally {
       delete(scratch);
       if (!done) {
@@ -104,7 +111,11 @@ final class ClusterRestore {
     try {
       Directories.delete(tree);
     } catch (IOException e) {
-      throw new StartRefusedException(tree + " could not be cleaned up: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.localPath(tree),
+          tree + " could not be cleaned up: " + e.getMessage(),
+          e);
     }
   }
 }

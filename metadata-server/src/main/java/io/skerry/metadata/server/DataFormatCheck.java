@@ -3,6 +3,8 @@ package io.skerry.metadata.server;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.raft.log.RaftLogStorage;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.FormatLevel;
 import java.io.File;
 import java.io.IOException;
@@ -24,7 +26,10 @@ final class DataFormatCheck {
   /// @throws StartRefusedException if an incompatible version wrote any part of the directory
   static void require(Path directory) throws StartRefusedException {
     if (isIncompatible(directory.toFile(), MAX_DEPTH)) {
-      throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
+      throw new StartRefusedException(
+          RefusalCode.FORMAT_INCOMPATIBLE,
+          Subject.localPath(directory),
+          FormatLevel.incompatibleData("data directory " + directory));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -43,11 +45,17 @@ final class DataLock implements AutoCloseable {
           FileChannel.open(
               directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
-      throw new StartRefusedException("data directory " + directory + " cannot be used: " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(directory),
+          "data directory " + directory + " cannot be used: " + e,
+          e);
     }
     if (!tryLock(channel)) {
-      close(channel);
+      close(channel, directory);
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_IN_USE,
+          Subject.localPath(directory),
           "data directory " + directory + " is in use by a running server");
     }
     return new DataLock(channel);
@@ -58,6 +66,8 @@ final class DataLock implements AutoCloseable {
       for (Path entry : entries) {
         if (!EXPECTED_ENTRIES.matcher(entry.getFileName().toString()).matches()) {
           throw new StartRefusedException(
+              RefusalCode.DIRECTORY_FOREIGN,
+              Subject.localPath(directory),
               ("data directory %s contains %s, which is not metadata server data;"
                           + " nothing was changed; use an")
                       .formatted(directory, entry.getFileName())
@@ -76,11 +86,15 @@ final class DataLock implements AutoCloseable {
     }
   }
 
-  private static void close(FileChannel channel) throws StartRefusedException {
+  private static void close(FileChannel channel, Path directory) throws StartRefusedException {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new StartRefusedException("cannot close the data directory's lock file", e);
+      throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(directory),
+          "cannot close the data directory's lock file",
+          e);
     }
   }
 

@@ -2,6 +2,8 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -43,7 +45,10 @@ final class DiskSpaceThresholds {
           Math.min(reserve / STOP_RESERVE_DIVISOR, diskBytes / STOP_DISK_DIVISOR));
     } catch (IOException e) {
       throw new StartRefusedException(
-          "data directory " + config.dataDir() + " cannot be used: " + e, e);
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(config.dataDir()),
+          "data directory " + config.dataDir() + " cannot be used: " + e,
+          e);
     }
   }
 
@@ -85,6 +90,8 @@ final class DiskSpaceThresholds {
 
   private StartRefusedException diskFullError() throws IOException {
     return new StartRefusedException(
+        RefusalCode.DISK_FULL,
+        Subject.localPath(dataDir),
         "the disk of %s is full: %d MiB of %d MiB free, at least %d MiB required;"
                 .formatted(
                     dataDir,

@@ -5,6 +5,8 @@ import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.Key;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +60,11 @@ record InitSpec(
     try {
       return ConfigBinder.read(InitSpec.class, file, file.toAbsolutePath().resolveSibling(""));
     } catch (ConfigException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.CONFIGURATION_INVALID,
+          Subject.localPath(file),
+          String.valueOf(e.getMessage()),
+          e);
     }
   }
 }

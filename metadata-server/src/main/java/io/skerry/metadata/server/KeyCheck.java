@@ -8,6 +8,8 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyServiceException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +36,8 @@ final class KeyCheck {
       if (activeKey.isPresent()
           && !keys.availableMasterKeys().keyNames().contains(activeKey.get())) {
         throw new StartRefusedException(
+            RefusalCode.MASTER_KEY_WRONG,
+            Subject.CLUSTER,
             "the master key file lacks the key %s, which wraps the cluster's secrets; copy the file"
                     .formatted(activeKey.get())
                 + " from another metadata server",
@@ -56,10 +60,14 @@ final class KeyCheck {
       try {
         keys.receiptKey(mac, 0);
       } catch (IllegalStateException e) {
-        throw new StartRefusedException(WRONG_KEY_MESSAGE, e);
+        throw new StartRefusedException(
+            RefusalCode.MASTER_KEY_WRONG, Subject.CLUSTER, WRONG_KEY_MESSAGE, e);
       } catch (KeyServiceException e) {
         throw new StartRefusedException(
-            "cannot start without the key service: " + e.getMessage(), e);
+            RefusalCode.KEY_SERVICE_UNAVAILABLE,
+            Subject.CLUSTER,
+            "cannot start without the key service: " + e.getMessage(),
+            e);
       }
     }
   }

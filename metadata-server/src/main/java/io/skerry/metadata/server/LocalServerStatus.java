@@ -10,6 +10,8 @@ import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.Telemetry;
 import java.time.Duration;
 import java.util.List;
@@ -89,9 +91,12 @@ record LocalServerStatus(
   }
 
   @Override
-  public void onRejected(String reason) {
+  public void onRejected(RefusalCode code, String reason) {
     fatal.accept(
-        new StartRefusedException("the cluster rejected " + config.node() + ": " + reason));
+        new StartRefusedException(
+            code,
+            Subject.metadataServer(config.node()),
+            "the cluster rejected " + config.node() + ": " + reason));
   }
 
   @Override

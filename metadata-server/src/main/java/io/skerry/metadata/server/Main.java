@@ -7,8 +7,13 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.FileDescriptor;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final String ERROR_PREFIX = "skerry metadata: ";
   private static final String USAGE =
       "usage: --config FILE | init --spec FILE | simulate --spec FILE | recover FILE KEY DATA..."
           + " | issue-cert ROLE NAME DIR KEY DATA";
@@ -44,8 +50,15 @@ public final class Main {
   }
 
   private static int run(String[] args) {
+    boolean serving = args.length == 2 && args[0].equals("--config");
+    String prefix = serving ? ERROR_PREFIX : "";
+    if (!serving) {
+      // Discards the log, so that the caller of an offline tool reads only its result.
+      System.setOut(
+          new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+    }
     try {
-      if (args.length == 2 && args[0].equals("--config")) {
+      if (serving) {
         return serve(Path.of(args[1]));
       }
       if (args.length == 3 && args[0].equals("init") && args[1].equals("--spec")) {
@@ -73,11 +86,11 @@ public final class Main {
       return 2;
     } catch (StartRefusedException | ConfigException e) {
       LOG.atDebug().setCause(e).log("start refused");
-      Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + e.getMessage());
+      Daemon.printAndClose(FileDescriptor.err, prefix + Daemon.describe(e));
       return 1;
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).log("start failed");
-      Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + e);
+      Daemon.printAndClose(FileDescriptor.err, prefix + e);
       return 1;
     }
   }
@@ -123,7 +136,8 @@ public final class Main {
     try {
       Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
     } catch (JsonProcessingException e) {
-      throw new StartRefusedException("cannot serialize the result", e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED, Subject.CLUSTER, "cannot serialize the result", e);
     }
     return 0;
   }
@@ -140,7 +154,7 @@ public final class Main {
             failure -> {
               LOG.atError().setCause(failure).log("fatal error");
               if (exitCode.getAndSet(1) == 0) {
-                Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + firstLine(failure));
+                Daemon.printAndClose(FileDescriptor.err, ERROR_PREFIX + Daemon.describe(failure));
                 haltIfStuck();
               }
               stop.countDown();
@@ -163,10 +177,6 @@ public final class Main {
     server.close();
     stopped.countDown();
     return exitCode.get();
-  }
-
-  private static String firstLine(Throwable failure) {
-    return String.valueOf(failure.getMessage()).lines().findFirst().orElse(failure.toString());
   }
 
   /// Halts the JVM if shutdown hangs after a fatal error.

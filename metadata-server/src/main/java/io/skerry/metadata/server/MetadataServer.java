@@ -89,6 +89,8 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.StoreResources;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.AuthorizationInterceptor;
@@ -505,7 +507,11 @@ public final class MetadataServer implements AutoCloseable {
     try {
       return KeyStore.open(config.masterKey());
     } catch (IOException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.MASTER_KEY_UNREADABLE,
+          Subject.localPath(config.masterKey()),
+          String.valueOf(e.getMessage()),
+          e);
     }
   }
 

@@ -12,6 +12,8 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.PeerIdentity;
@@ -45,14 +47,21 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   /// @throws StartRefusedException if the certificate could not be issued
   void run(Path masterKey, Path dataDir, InstantSource clock) throws StartRefusedException {
     if (Files.exists(dir) || dir.startsWith(dataDir)) {
-      throw new StartRefusedException(dir + ": specify a new directory outside " + dataDir);
+      throw new StartRefusedException(
+          RefusalCode.OUTPUT_REFUSED,
+          Subject.localPath(dir),
+          dir + ": specify a new directory outside " + dataDir);
     }
     try {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
       QuorumLossRecovery.withRoot(
           dataDir, Directories.parent(dir), root -> issue(root, keys, clock));
     } catch (IOException | KeyServiceException | StoreFailedException e) {
-      throw new StartRefusedException("no certificate was written: " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
+          "no certificate was written: " + e,
+          e);
     }
   }
 
@@ -60,11 +69,19 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
       throws IOException, StartRefusedException {
     String cluster =
         root.get(ClusterIdentity.singletonKey())
-            .orElseThrow(() -> new StartRefusedException("this server has no root group data"))
+            .orElseThrow(
+                () ->
+                    new StartRefusedException(
+                        RefusalCode.OFFLINE_COMMAND_FAILED,
+                        Subject.CLUSTER,
+                        "this server has no root group data"))
             .cluster();
     Secret key = newest(root, Secret.Kind.CA_KEY);
     if (!keys.canUnwrap(newest(root, Secret.Kind.MAC).wrapped())) {
-      throw new StartRefusedException("the master key does not belong to cluster " + cluster);
+      throw new StartRefusedException(
+          RefusalCode.MASTER_KEY_WRONG,
+          Subject.CLUSTER,
+          "the master key does not belong to cluster " + cluster);
     }
     boolean admin = role.equals(Role.ADMIN.label());
     List<String> hosts = admin ? adminHosts(root) : serverHosts(root);
@@ -73,7 +90,11 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
       CertificateAuthority ca = keys.ca(key, newest(root, Secret.Kind.CA_CERTIFICATE));
       new ServerDirectories(new SecureRandom(), clock).writeIdentity(dir, identity, ca, hosts);
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException("cannot load the cluster's CA: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
+          "cannot load the cluster's CA: " + e.getMessage(),
+          e);
     }
   }
 
@@ -84,7 +105,10 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   /// Checks that the user exists. Returns no hosts, because user certificates have none.
   private List<String> adminHosts(StateReader root) throws StartRefusedException {
     if (root.get(User.key(name)).isEmpty()) {
-      throw new StartRefusedException("the cluster has no user \"" + name + '"');
+      throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID,
+          new Subject(Subject.Kind.USER, name),
+          "the cluster has no user \"" + name + '"');
     }
     return List.of();
   }
@@ -96,6 +120,10 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
         .map(peer -> List.of(HostPort.parse(peer.address()).host()))
         .findFirst()
         .orElseThrow(
-            () -> new StartRefusedException("the cluster has no metadata server \"" + name + '"'));
+            () ->
+                new StartRefusedException(
+                    RefusalCode.REQUEST_INVALID,
+                    Subject.metadataServer(name),
+                    "the cluster has no metadata server \"" + name + '"'));
   }
 }

@@ -12,6 +12,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -158,7 +160,11 @@ final class Ports implements AutoCloseable {
     try {
       return tls.serverContext();
     } catch (SSLException e) {
-      throw new StartRefusedException("cannot configure TLS: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.CLUSTER,
+          "cannot configure TLS: " + e.getMessage(),
+          e);
     }
   }
 
@@ -166,7 +172,11 @@ final class Ports implements AutoCloseable {
     try {
       return tls.joinContext();
     } catch (SSLException e) {
-      throw new StartRefusedException("cannot configure TLS: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.CLUSTER,
+          "cannot configure TLS: " + e.getMessage(),
+          e);
     }
   }
 
@@ -194,11 +204,12 @@ final class Ports implements AutoCloseable {
     Throwable cause = e;
     while (cause != null) {
       if (cause instanceof BindException) {
-        return new StartRefusedException(
-            "cannot listen on " + listen + ": " + cause.getMessage(), e);
+        return StartRefusedException.portUnavailable(
+            listen, "cannot listen on " + listen + ": " + cause.getMessage(), e);
       }
       cause = cause.getCause();
     }
-    return new StartRefusedException("cannot listen on " + listen + ": " + e.getMessage(), e);
+    return StartRefusedException.portUnavailable(
+        listen, "cannot listen on " + listen + ": " + e.getMessage(), e);
   }
 }

@@ -24,6 +24,8 @@ import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreFailedException;
 import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -56,11 +58,17 @@ final class QuorumLossRecovery implements AutoCloseable {
       throws StartRefusedException {
     Path dir = Directories.parent(file);
     if (Files.exists(file) || !Files.isDirectory(dir)) {
-      throw new StartRefusedException(file + ": specify a new file in an existing directory");
+      throw new StartRefusedException(
+          RefusalCode.OUTPUT_REFUSED,
+          Subject.localPath(file),
+          file + ": specify a new file in an existing directory");
     }
     for (Path data : dataDirs) {
       if (dir.startsWith(data.toAbsolutePath())) {
-        throw new StartRefusedException(file + ": specify a file outside " + data);
+        throw new StartRefusedException(
+            RefusalCode.OUTPUT_REFUSED,
+            Subject.localPath(file),
+            file + ": specify a file outside " + data);
       }
     }
     try (QuorumLossRecovery recovery =
@@ -72,7 +80,10 @@ final class QuorumLossRecovery implements AutoCloseable {
       return recovery.report;
     } catch (IOException | KeyServiceException | StoreFailedException e) {
       throw new StartRefusedException(
-          "no backup was written: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
+          "no backup was written: " + (e instanceof FileSystemException ? e : e.getMessage()),
+          e);
     }
   }
 
@@ -97,6 +108,8 @@ final class QuorumLossRecovery implements AutoCloseable {
     for (Path data : dataDirs) {
       if (!DataLock.hasLockFile(data)) {
         throw new StartRefusedException(
+            RefusalCode.DIRECTORY_FOREIGN,
+            Subject.localPath(data),
             data + " is not an initialized metadata server data directory");
       }
       locks.add(DataLock.acquire(data));
@@ -109,11 +122,17 @@ final class QuorumLossRecovery implements AutoCloseable {
     ClusterIdentity cluster =
         root.get(ClusterIdentity.singletonKey())
             .orElseThrow(
-                () -> new StartRefusedException("none of these servers has root group data"));
+                () ->
+                    new StartRefusedException(
+                        RefusalCode.OFFLINE_COMMAND_FAILED,
+                        Subject.CLUSTER,
+                        "none of these servers has root group data"));
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
     if (!keys.canUnwrap(KeyRing.signing(macs).wrapped())) {
       throw new StartRefusedException(
+          RefusalCode.MASTER_KEY_WRONG,
+          Subject.CLUSTER,
           "the master key does not belong to cluster " + cluster.cluster());
     }
     long id = root.next(Counter.Kind.BACKUP, 0);
@@ -197,6 +216,8 @@ final class QuorumLossRecovery implements AutoCloseable {
     }
     if (found.isEmpty()) {
       throw new StartRefusedException(
+          RefusalCode.METADATA_UNUSABLE,
+          Subject.metadataGroup(group),
           "group " + group + " cannot be read: " + String.join("; ", unreadable));
     }
     RecoveredReplica newest = RecoveredReplica.newest(found);
@@ -214,6 +235,8 @@ final class QuorumLossRecovery implements AutoCloseable {
     GroupIdentity found = opened.getLast().identity();
     if (!found.cluster().equals(first.cluster()) || found.incarnation() != first.incarnation()) {
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_FOREIGN,
+          Subject.CLUSTER,
           source + " belongs to " + found + ", but the other directories belong to " + first);
     }
     return opened.getLast();

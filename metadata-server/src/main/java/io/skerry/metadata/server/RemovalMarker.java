@@ -3,9 +3,12 @@ package io.skerry.metadata.server;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Marker files in the data directory that prevent a server from starting. `removed` means that the
 /// server was permanently removed from the cluster. `set-back` means that its metadata was found to
@@ -26,10 +29,13 @@ final class RemovalMarker {
   /// @throws StartRefusedException if either marker exists
   void requireAbsent() throws StartRefusedException {
     if (Files.exists(file)) {
-      throw removedError();
+      throw removedError(null);
     }
     if (Files.exists(rollbackFile)) {
-      throw new StartRefusedException(rollbackMessage("see " + rollbackFile));
+      throw new StartRefusedException(
+          RefusalCode.METADATA_ROLLED_BACK,
+          Subject.metadataServer(node),
+          rollbackMessage("see " + rollbackFile));
     }
   }
 
@@ -39,9 +45,16 @@ final class RemovalMarker {
     try {
       Files.writeString(rollbackFile, evidence + '\n');
       DurableFiles.sync(rollbackFile);
-      return new StartRefusedException(rollbackMessage(evidence));
+      return new StartRefusedException(
+          RefusalCode.METADATA_ROLLED_BACK,
+          Subject.metadataServer(node),
+          rollbackMessage(evidence));
     } catch (IOException e) {
-      return new StartRefusedException(rollbackMessage(evidence), e);
+      return new StartRefusedException(
+          RefusalCode.METADATA_ROLLED_BACK,
+          Subject.metadataServer(node),
+          rollbackMessage(evidence),
+          e);
     }
   }
 
@@ -57,15 +70,18 @@ final class RemovalMarker {
   StartRefusedException recordRemoval() {
     try {
       Files.writeString(file, node + " was removed from the cluster\n");
-      return removedError();
+      return removedError(null);
     } catch (IOException e) {
-      return new StartRefusedException(removedError().line(), e);
+      return removedError(e);
     }
   }
 
-  private StartRefusedException removedError() {
+  private StartRefusedException removedError(@Nullable IOException cause) {
     return new StartRefusedException(
+        RefusalCode.NODE_REMOVED,
+        Subject.metadataServer(node),
         "%s was removed from the cluster and can no longer run; its directory can be deleted"
-            .formatted(node));
+            .formatted(node),
+        cause);
   }
 }

@@ -10,6 +10,8 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.GroupSettings;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.store.StoreRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -61,7 +63,11 @@ final class Replicas {
     } catch (StoreRefusedException e) {
       throw disk.diagnose(e) instanceof StartRefusedException full
           ? full
-          : new StartRefusedException(String.valueOf(e.getMessage()), e);
+          : new StartRefusedException(
+              RefusalCode.METADATA_UNUSABLE,
+              Subject.localPath(config.dataDir()),
+              String.valueOf(e.getMessage()),
+              e);
     }
   }
 
@@ -70,7 +76,8 @@ final class Replicas {
   static void requireFormat(int level) throws StartRefusedException {
     Optional<String> reason = FormatLevel.incompatibility(level, FormatLevel.supported());
     if (reason.isPresent()) {
-      throw new StartRefusedException(reason.get());
+      throw new StartRefusedException(
+          RefusalCode.FORMAT_INCOMPATIBLE, Subject.CLUSTER, reason.get());
     }
   }
 

@@ -10,6 +10,8 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyWrap;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.transport.net.HostPort;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -61,6 +63,8 @@ final class RestoredRoot {
   List<Row> additionalRows() throws StartRefusedException {
     if (!adminKnown) {
       throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID,
+          new Subject(Subject.Kind.USER, spec.admin().name()),
           "the backup has no user \""
               + spec.admin().name()
               + "\"; specify an existing user as administrator");
@@ -69,6 +73,8 @@ final class RestoredRoot {
     for (InitSpec.Server server : spec.metadata()) {
       if (removed.contains(server.node())) {
         throw new StartRefusedException(
+            RefusalCode.REQUEST_INVALID,
+            Subject.metadataServer(server.node()),
             "metadata server \""
                 + server.node()
                 + "\" was removed from the cluster and its certificate revoked; choose another"
@@ -88,6 +94,8 @@ final class RestoredRoot {
     Secret previous = newest.get(Secret.Kind.MAC);
     if (previous == null) {
       throw new StartRefusedException(
+          RefusalCode.OFFLINE_COMMAND_FAILED,
+          Subject.CLUSTER,
           "the backup has no MAC secret; its cluster was never bootstrapped");
     }
     byte[] fresh = keys.activeMasterKey(List.of(previous)).wrap(KeyWrap.newKey(random));

@@ -7,6 +7,8 @@ import io.skerry.daemon.config.MetadataConfig.InitialPeer;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.SecretFiles;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.PeerIdentity;
@@ -69,7 +71,11 @@ final class ServerDirectories {
       }
       return configs;
     } catch (IllegalArgumentException e) {
-      throw new StartRefusedException("invalid cluster settings: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID,
+          Subject.CLUSTER,
+          "invalid cluster settings: " + e.getMessage(),
+          e);
     }
   }
 
@@ -117,7 +123,10 @@ final class ServerDirectories {
     }
     for (Path path : paths) {
       if (Files.exists(path)) {
-        throw new StartRefusedException(path + " already exists; refusing to overwrite it");
+        throw new StartRefusedException(
+            RefusalCode.OUTPUT_REFUSED,
+            Subject.localPath(path),
+            path + " already exists; refusing to overwrite it");
       }
     }
   }

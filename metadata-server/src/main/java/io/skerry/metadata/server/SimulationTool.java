@@ -6,6 +6,8 @@ import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.placement.PlacementSimulation;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.nio.file.Path;
@@ -68,7 +70,8 @@ final class SimulationTool {
     try {
       return text.isEmpty() ? SiteReplicas.ANYWHERE : SiteReplicas.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID, Subject.CLUSTER, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -105,12 +108,15 @@ final class SimulationTool {
     try {
       simulation = new PlacementSimulation(existing, List.of(), contentBytes, rules);
     } catch (IllegalArgumentException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID, Subject.CLUSTER, String.valueOf(e.getMessage()), e);
     }
     PlacementSimulation.Result before = simulation.change(List.of(), List.of());
     PlacementSimulation.Result after = simulation.change(added, drained);
     if (after.undrained() > 0) {
       throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID,
+          Subject.CLUSTER,
           ("cannot drain %d of the nodes: the remaining nodes are too few or too full for %s; add"
                   + " nodes")
               .formatted(

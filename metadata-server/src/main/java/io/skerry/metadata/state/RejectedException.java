@@ -43,7 +43,7 @@ public final class RejectedException extends Exception {
     return id.isLive()
         ? new RejectedException(ErrorCode.STALE)
         : new RejectedException(
-            ErrorCode.STALE, ErrorCode.STALE.text() + ": the snapshot or file version was deleted");
+            ErrorCode.STALE, ErrorCode.STALE.explain("the snapshot or file version was deleted"));
   }
 
   /// Returns the error for a change that the role of a mirror link forbids.
@@ -61,7 +61,7 @@ public final class RejectedException extends Exception {
           default ->
               "the namespace is the replica of mirror %s; write to %s".formatted(link.name(), peer);
         };
-    return new RejectedException(ErrorCode.READ_ONLY, ErrorCode.READ_ONLY.text() + ": " + reason);
+    return new RejectedException(ErrorCode.READ_ONLY, ErrorCode.READ_ONLY.explain(reason));
   }
 
   public ErrorCode code() {

@@ -30,9 +30,8 @@ record StateDirectory(Path directory) {
       DurableFiles.deleteTemporaries(file);
       if (!Directories.list(directory).isEmpty()) {
         throw new StoreRefusedException(
-            "metadata state in "
-                + directory
-                + " has no identity file; move the directory's files aside and restart the server");
+            "metadata state in " + directory + " has no identity file",
+            "move the directory's files aside and restart the server");
       }
       Files.createDirectories(directory);
       DurableFiles.replace(file, identity.encode(), FileProtection.READABLE);
@@ -47,8 +46,8 @@ record StateDirectory(Path directory) {
               + " belongs to "
               + found
               + ", but this server is configured for "
-              + identity
-              + "; check dataDir in the configuration");
+              + identity,
+          "check dataDir in the configuration");
     }
     return new StateDirectory(directory);
   }
@@ -70,7 +69,8 @@ record StateDirectory(Path directory) {
             + directory
             + (corrupt ? " is corrupt (" : " cannot be opened (")
             + reason
-            + "); nothing was changed. Move this group's whole directory aside and restart the"
+            + ")",
+        "nothing was changed. Move this group's whole directory aside and restart the"
             + " server to fetch the state from its peers",
         e);
   }

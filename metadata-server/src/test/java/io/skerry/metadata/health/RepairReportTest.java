@@ -17,9 +17,9 @@ import io.skerry.metadata.membership.TestChunks;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
-import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.Sweep;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.session.Allocation;
@@ -245,8 +245,12 @@ class RepairReportTest {
 
     assertEquals(
         List.of(
-            "1 stripe(s) have more shards in one site or rack than necessary; waiting for"
-                + " rebalancing to find free space: pg/7, pg/8"),
+            new HealthNotice(
+                NoticeCode.SHARDS_POORLY_SPREAD,
+                Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+                List.of(Subject.placementGroup(7), Subject.placementGroup(8)),
+                "1 stripe(s) have more shards in one site or rack than necessary; waiting for"
+                    + " rebalancing to find free space: pg/7, pg/8")),
         RepairReport.describePoorSpread(new RootGroupSnapshot(2, state)));
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.FormatLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,8 @@ final class DataFormatCheckTest {
         assertThrows(StartRefusedException.class, () -> DataLock.acquire(data));
 
     assertEquals(FormatLevel.incompatibleData("data directory " + data), refusal.getMessage());
+    assertEquals(RefusalCode.FORMAT_INCOMPATIBLE, refusal.code());
+    assertEquals(Subject.localPath(data), refusal.subject());
     assertEquals(hex, HexFormat.of().formatHex(Files.readAllBytes(file)));
     try (Stream<Path> all = Files.walk(data)) {
       assertEquals(List.of(file), all.filter(Files::isRegularFile).toList());

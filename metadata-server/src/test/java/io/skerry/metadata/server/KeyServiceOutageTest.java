@@ -3,12 +3,12 @@ package io.skerry.metadata.server;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.security.Vault;
 import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -135,6 +135,6 @@ final class KeyServiceOutageTest {
     servers.stop("m2");
     StartRefusedException refusal =
         assertThrows(StartRefusedException.class, () -> servers.start("m2"));
-    assertTrue(refusal.line().startsWith("cannot start without the key service: "), refusal.line());
+    assertEquals(RefusalCode.KEY_SERVICE_UNAVAILABLE, refusal.code(), refusal.line());
   }
 }

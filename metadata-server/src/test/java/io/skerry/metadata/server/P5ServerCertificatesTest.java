@@ -105,7 +105,7 @@ final class P5ServerCertificatesTest {
     assertEquals(NodeRevocation.REMOVED, revoke("m4"));
     assertEquals(NodeRevocation.TOKENS_ONLY, revoke("s1"));
 
-    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(worker, "a"));
+    assertRefused(ErrorCode.NODE_REMOVED, () -> heartbeat(worker, "a"));
     assertTrue(heartbeat(metadata, "a").getRemoved());
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.METADATA, "w2", "a"));
     assertRefused(ErrorCode.TOKEN_REFUSED, () -> servers.join(unused));

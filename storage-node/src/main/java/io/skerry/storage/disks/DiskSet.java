@@ -1,6 +1,8 @@
 package io.skerry.storage.disks;
 
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.IncarnationStore;
@@ -74,15 +76,19 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     }
     List<Disk> disks = new ArrayList<>();
     Map<Path, String> openErrors = new LinkedHashMap<>();
+    List<StartRefusedException> refusals = new ArrayList<>();
     for (Path directory : spec.directories()) {
       try {
         disks.add(Disk.of(open(directory, spec, clock), spec));
       } catch (StartRefusedException e) {
         openErrors.put(directory, String.valueOf(e.getMessage()));
+        refusals.add(e);
       }
     }
     if (disks.isEmpty()) {
-      throw new StartRefusedException(String.join("; ", openErrors.values()));
+      StartRefusedException first = refusals.getFirst();
+      throw new StartRefusedException(
+          first.code(), first.subject(), String.join("; ", openErrors.values()));
     }
     openErrors
         .values()
@@ -96,6 +102,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       throws StartRefusedException {
     if (spec.directories().size() > 1 && !Files.isDirectory(directory)) {
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(directory),
           "data directory "
               + directory
               + " does not exist; mount its disk, or create the directory on a replacement disk");

@@ -112,7 +112,8 @@ final class ChunkPort implements AutoCloseable {
       var _ = loops.shutdownGracefully();
       String reason =
           Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse(e.getMessage());
-      throw new StartRefusedException("cannot listen on " + listen + ": " + reason, e);
+      throw StartRefusedException.portUnavailable(
+          listen, "cannot listen on " + listen + ": " + reason, e);
     }
   }
 
@@ -124,8 +125,10 @@ final class ChunkPort implements AutoCloseable {
       socket.setReuseAddress(true);
       socket.bind(listen.socketAddress());
     } catch (IOException e) {
-      throw new StartRefusedException(
-          "cannot listen on " + listen + ": " + e.getMessage() + "; no data was modified", e);
+      throw StartRefusedException.portUnavailable(
+          listen,
+          "cannot listen on " + listen + ": " + e.getMessage() + "; no data was modified",
+          e);
     }
   }
 

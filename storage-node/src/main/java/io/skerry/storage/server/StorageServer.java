@@ -17,6 +17,8 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -216,7 +218,11 @@ public final class StorageServer implements Daemon.Server {
     try {
       return new StorageServer(config);
     } catch (SSLException e) {
-      throw new StartRefusedException("cannot set up TLS: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.storageNode(config.node()),
+          "cannot set up TLS: " + e.getMessage(),
+          e);
     }
   }
 

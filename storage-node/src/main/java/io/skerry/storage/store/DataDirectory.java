@@ -2,6 +2,8 @@ package io.skerry.storage.store;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -59,7 +61,10 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// @throws StartRefusedException if an incompatible version wrote the directory
   public static void requireCompatible(Path directory) throws StartRefusedException {
     if (new IdentityFile(directory).isIncompatible()) {
-      throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
+      throw new StartRefusedException(
+          RefusalCode.FORMAT_INCOMPATIBLE,
+          Subject.localPath(directory),
+          FormatLevel.incompatibleData("data directory " + directory));
     }
   }
 
@@ -99,7 +104,11 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       }
       return data;
     } catch (IOException e) {
-      throw new StartRefusedException("cannot use data directory " + directory + ": " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.localPath(directory),
+          "cannot use data directory " + directory + ": " + e,
+          e);
     }
   }
 
@@ -108,6 +117,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       throws StartRefusedException {
     if (!found.cluster().equals(cluster) || !found.node().equals(node)) {
       throw new StartRefusedException(
+          RefusalCode.DIRECTORY_FOREIGN,
+          Subject.localPath(directory),
           ("data directory %s belongs to node %s of cluster %s, not to node %s of cluster "
                   + "%s: nothing was changed; use another directory")
               .formatted(directory, found.node(), found.cluster(), node, cluster));
@@ -122,6 +133,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
         if (!ALLOWED_ENTRIES.contains(entry.getFileName().toString())
             && !DurableFiles.isTemporary(entry)) {
           throw new StartRefusedException(
+              RefusalCode.DIRECTORY_FOREIGN,
+              Subject.localPath(directory),
               ("data directory %s contains %s and is not a storage node directory: nothing"
                       + " was changed; use an empty directory")
                   .formatted(directory, entry.getFileName()));
@@ -144,6 +157,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     Path database = directory.resolve("chunks");
     if (!fresh && !Files.exists(database.resolve("CURRENT"))) {
       throw new StartRefusedException(
+          RefusalCode.CHUNK_STORE_UNUSABLE,
+          Subject.localPath(directory),
           "data directory "
               + directory
               + " is missing its chunk store: restore it, or start with an empty data directory");
@@ -155,10 +170,14 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     } catch (RocksDBException e) {
       if (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
         throw new StartRefusedException(
+            RefusalCode.DISK_FULL,
+            Subject.localPath(directory),
             "the disk of " + directory + " is full; no data was lost: free some space and restart",
             e);
       }
       throw new StartRefusedException(
+          RefusalCode.CHUNK_STORE_UNUSABLE,
+          Subject.localPath(directory),
           "the chunk store in "
               + database
               + " cannot be opened: "
@@ -175,6 +194,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     try {
       if (!store.keysAfter(ChunkKey.BEFORE_ALL, 1).isEmpty()) {
         throw new StartRefusedException(
+            RefusalCode.CHUNK_STORE_UNUSABLE,
+            Subject.localPath(directory),
             "data directory "
                 + directory
                 + " contains chunks but its identity file is missing: restore it");
@@ -182,7 +203,11 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       identityFile.write(identity);
       claimed = true;
     } catch (ChunkRefusedException e) {
-      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(
+          RefusalCode.CHUNK_STORE_UNUSABLE,
+          Subject.localPath(directory),
+          String.valueOf(e.getMessage()),
+          e);
     } finally {
       if (!claimed) {
         store.close();

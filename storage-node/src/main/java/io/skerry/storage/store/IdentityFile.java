@@ -3,6 +3,8 @@ package io.skerry.storage.store;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +50,11 @@ final class IdentityFile {
               field(lines.get(2), "node"),
               Long.parseLong(field(lines.get(3), "incarnation"))));
     } catch (IOException e) {
-      throw new StartRefusedException("cannot read " + file + ": " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.CHUNK_STORE_UNUSABLE,
+          Subject.localPath(file),
+          "cannot read " + file + ": " + e,
+          e);
     } catch (NumberFormatException e) {
       throw corrupt();
     }
@@ -63,6 +69,8 @@ final class IdentityFile {
 
   private StartRefusedException corrupt() {
     return new StartRefusedException(
+        RefusalCode.CHUNK_STORE_UNUSABLE,
+        Subject.localPath(file),
         file + " is corrupt: restore it, or start with an empty data directory");
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -260,6 +261,7 @@ final class DiskSetTest {
       Path file = Files.writeString(disk.resolve("identity"), identity);
       var error = assertThrows(StartRefusedException.class, () -> open("a", "b"));
       assertEquals(FormatLevel.incompatibleData("data directory " + disk), error.getMessage());
+      assertEquals(RefusalCode.FORMAT_INCOMPATIBLE, error.code());
       assertEquals(identity, Files.readString(file));
       try (Stream<Path> all = Files.walk(dir)) {
         assertEquals(List.of(dir, dir.resolve("a"), disk, file), all.sorted().toList());

@@ -16,6 +16,8 @@ import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkRef;
 import io.skerry.proto.rpc.FetchTask;
@@ -429,6 +431,8 @@ final class MembershipTest {
         closeAfterTest(StorageServer.start(StorageConfig.read(dir("s1").config())));
     StartRefusedException error = assertThrows(StartRefusedException.class, server::awaitReady);
     assertEquals("the cluster rejected this node: injected failure", error.getMessage());
+    assertEquals(RefusalCode.CLOCK_REJECTED, error.code());
+    assertEquals(Subject.storageNode("s1"), error.subject());
   }
 
   @Test

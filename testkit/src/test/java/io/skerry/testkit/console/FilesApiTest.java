@@ -16,6 +16,10 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.StagedFile;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
@@ -77,6 +81,42 @@ class FilesApiTest {
     assertEquals(names.subList(150, 160), list(directory, "f25"));
     assertEquals(List.of("f250"), list(directory, "f250"));
     assertEquals(List.of(".hidden"), list(directory, "."));
+  }
+
+  @Test
+  void diagnosesAPathLikeTheLibrary() throws IOException {
+    space.write("diagnosed", "text");
+    String path = space.path("diagnosed");
+    JsonNode diagnosis = console.get("/api/files/diagnosis", "path", path).ok();
+    assertEquals("file", diagnosis.at("/subject/kind").asText());
+    assertEquals(path, diagnosis.at("/subject/id").asText());
+    assertEquals(4, diagnosis.at("/details/size").asInt());
+    assertEquals(NAMESPACE, diagnosis.at("/details/namespace/name").asText());
+    assertEquals("[]", diagnosis.at("/details/replicas/down").toString());
+    assertTrue(diagnosis.get("healthy").asBoolean(), diagnosis::toString);
+    console.get("/api/files/diagnosis", "path", path + "-missing").expect(404);
+  }
+
+  @Test
+  void serverRefusesAJoinTokenForAnExistingNode(LocalCluster cluster) throws IOException {
+    try (TestConsole admin = new TestConsole(cluster, "admin")) {
+      ClusterAdmin calls = admin.skerry().cluster();
+      for (Map.Entry<String, Role> server :
+          Map.of("s1", Role.STORAGE, "m1", Role.METADATA).entrySet()) {
+        String name = server.getKey();
+        admin
+            .post(
+                "/api/nodes/add",
+                Map.of("role", server.getValue().label(), "name", name, "site", "a", "rack", "r1"))
+            .expect(409);
+        SkerryException refused =
+            assertThrows(
+                SkerryException.class,
+                () -> calls.createJoinToken(server.getValue(), name, "a", "r1", TIMEOUT));
+        assertEquals(ErrorCode.ALREADY_EXISTS, refused.errorCode());
+      }
+      assertFalse(calls.createRejoinToken(Role.STORAGE, "s1", "a", "r1", TIMEOUT).isEmpty());
+    }
   }
 
   @Test

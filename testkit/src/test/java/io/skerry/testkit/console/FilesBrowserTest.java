@@ -104,6 +104,17 @@ class FilesBrowserTest {
   }
 
   @Test
+  void diagnosesAFile() throws IOException {
+    space.write("diagnosed/plan.md", DRAFT);
+    browser.signIn(console);
+    browser.open("files?path=/studio/diagnosed/plan.md");
+    click("Diagnose");
+    browser.awaitText("No action needed");
+    browser.awaitText("Metadata group");
+    browser.inspect("files-diagnosis");
+  }
+
+  @Test
   void recoversFromASnapshotAndTheTrash() throws IOException {
     space.write("reports/plan.md", DRAFT);
     space.write("reports/costs.csv", "venue,9000\n");

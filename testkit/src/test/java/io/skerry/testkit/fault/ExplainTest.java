@@ -75,7 +75,8 @@ class ExplainTest {
               .contains("operator action: start the server"));
       String json = cli.succeed("explain", "--json", follower);
       assertTrue(json.startsWith("{\"subject\":\"" + follower + "\",\"lines\":[\""), json);
-      assertTrue(json.contains("\"problems\":[{\"subject\":\"" + server + '"'), json);
+      assertTrue(json.contains("\"problems\":[{\"code\":\"metadata-server-down\""), json);
+      assertTrue(json.contains("{\"kind\":\"metadata-server\",\"id\":\"" + follower), json);
       for (String subject : List.of(FILE, "pg/" + placementGroupOfS1(admin))) {
         String output = cli.succeed("explain", subject);
         assertTrue(output.contains("storage node s1: down"), output);

@@ -1,5 +1,7 @@
 package io.skerry.localcluster;
 
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.types.Labeled;
 import io.skerry.provision.PidFile;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.local.LocalLayout;
@@ -71,20 +73,32 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     return pidFile().isAlive();
   }
 
-  /// Returns whether the server was removed from the cluster and must not be restarted. Checks its
-  /// log too, because the cluster's node list does not distinguish a removed node from one that has
-  /// not registered yet.
+  /// Returns whether the server was removed from the cluster and must not be restarted. Checks the
+  /// code of its last refusal too, because the cluster's node list does not distinguish a removed
+  /// node from one that has not registered yet.
   boolean isRemoved() {
     return layout.isRemoved(node.name())
-        || lastLogLine().contains("node " + node.name() + " was removed from the cluster");
+        || (!node.embedded() && RefusalCode.NODE_REMOVED.isTagOf(lastLogLine()));
   }
 
-  /// Returns `running`, `paused`, `stopped` or `removed`.
-  public String state() {
-    if (!isAlive() || layout.isRemoved(node.name())) {
-      return isRemoved() ? "removed" : "stopped";
+  /// The state of a server process.
+  public enum State implements Labeled {
+    RUNNING,
+    PAUSED,
+    STOPPED,
+    REMOVED;
+
+    @Override
+    public String toString() {
+      return label();
     }
-    return pidFile().isPaused() ? "paused" : "running";
+  }
+
+  public State state() {
+    if (!isAlive() || layout.isRemoved(node.name())) {
+      return isRemoved() ? State.REMOVED : State.STOPPED;
+    }
+    return pidFile().isPaused() ? State.PAUSED : State.RUNNING;
   }
 
   /// Sends a signal, such as `TERM`, and returns whether it was delivered.

@@ -57,7 +57,7 @@ public record StandaloneProcess(LocalLayout layout) {
             file::isAlive,
             () -> {
               if (!alive.getAsBoolean()) {
-                String reason = ServerProcess.lastLine(files().log()).replaceFirst("^skerry: ", "");
+                String reason = ServerProcess.lastLine(files().log());
                 throw ProvisionException.of(
                     "the server exited: " + reason + " (log: " + files().log() + ")");
               }

@@ -88,10 +88,10 @@ public final class Mount implements AutoCloseable {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, options.path());
     }
     if (!root.path().startsWith("/") || root.path().equals("/")) {
-      throw new SkerryException(
+      throw SkerryException.of(
           ErrorCode.INVALID_ARGUMENT,
           root.path(),
-          root.path() + ": the list of namespaces cannot be mounted; mount one of them");
+          "the list of namespaces cannot be mounted; mount one of them");
     }
     MountPoint mountPoint = new MountPoint(dir);
     if (mountPoint.isStale()) {

@@ -68,11 +68,10 @@ final class DirectoryOperations {
   private static IOException namespaceMissing(String path, SkerryException e) {
     String namespace = ClusterPaths.namespace(path);
     return HadoopExceptions.of(
-        new SkerryException(
+        SkerryException.of(
             ErrorCode.NOT_FOUND,
             path,
-            path
-                + ": namespace \""
+            "namespace \""
                 + namespace
                 + "\" does not exist; an administrator can create it with: skerry namespace create",
             e));

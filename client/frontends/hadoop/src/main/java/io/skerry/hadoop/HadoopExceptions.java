@@ -68,6 +68,7 @@ final class HadoopExceptions {
               READ_ONLY,
               UNAUTHENTICATED,
               ROLE_REFUSED,
+              NODE_REMOVED,
               TOKEN_REFUSED,
               CAPABILITY_REFUSED ->
               new AccessControlException(message);

@@ -15,6 +15,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.SnapshotSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +54,14 @@ public enum HistoryLoss {
 
   private static boolean deletesSnapshots(
       FileSystem files, NamespaceStatus namespace, NamespaceSettings changes) throws IOException {
-    Map<String, Integer> lowered = new HashMap<>();
-    Map.of("hourly", SNAPSHOTS_HOURLY, "daily", SNAPSHOTS_DAILY, "weekly", SNAPSHOTS_WEEKLY)
+    Map<SnapshotSource, Integer> lowered = new HashMap<>();
+    Map.of(
+            SnapshotSource.HOURLY,
+            SNAPSHOTS_HOURLY,
+            SnapshotSource.DAILY,
+            SNAPSHOTS_DAILY,
+            SnapshotSource.WEEKLY,
+            SNAPSHOTS_WEEKLY)
         .forEach(
             (schedule, setting) -> {
               if (lowers(namespace, changes, setting)) {
@@ -64,7 +71,7 @@ public enum HistoryLoss {
     if (lowered.isEmpty()) {
       return false;
     }
-    List<String> schedules =
+    List<SnapshotSource> schedules =
         files.snapshots().list(namespace.name()).stream()
             .flatMap(it -> it.schedule().stream())
             .toList();

@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.Diagnostics;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
@@ -35,6 +36,9 @@ public interface Skerry extends AutoCloseable {
 
   /// Returns the administration API.
   ClusterAdmin cluster();
+
+  /// Returns the API that explains the state of a server, namespace or file.
+  Diagnostics diagnostics();
 
   /// Returns when the client's access token expires or, if it uses none, its current certificate.
   Instant credentialsExpireAt();

@@ -1,5 +1,6 @@
 package io.skerry.client;
 
+import io.skerry.proto.types.SnapshotSource;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -10,7 +11,7 @@ import java.util.Optional;
 ///   ones
 /// @param creator the principal that created it, such as `user/alice`
 /// @param lockedUntil the end of its lock; empty if it is not locked
-/// @param schedule `hourly`, `daily` or `weekly`; empty if retention does not apply to it
+/// @param schedule what took it automatically; empty if retention does not apply to it
 /// @param lastInode files with a higher [FileStatus#inode] were created after the snapshot
 public record SnapshotStatus(
     String namespace,
@@ -19,7 +20,7 @@ public record SnapshotStatus(
     Instant created,
     String creator,
     Optional<Instant> lockedUntil,
-    Optional<String> schedule,
+    Optional<SnapshotSource> schedule,
     long lastInode) {
   /// Returns the path of its read-only root directory.
   public String path() {

@@ -23,10 +23,10 @@ public final class Timestamps {
   /// @throws SkerryException INVALID_ARGUMENT if the time is before [#MIN] or after [#MAX]
   public static long toNanos(String path, Instant time) throws SkerryException {
     if (time.isBefore(MIN) || time.isAfter(MAX)) {
-      throw new SkerryException(
+      throw SkerryException.of(
           ErrorCode.INVALID_ARGUMENT,
           path,
-          path + ": timestamp " + time + " is out of range (" + MIN + " to " + MAX + ")");
+          "timestamp " + time + " is out of range (" + MIN + " to " + MAX + ")");
     }
     // In the earliest second the product overflows, and the addition wraps it back.
     return time.getEpochSecond() * 1_000_000_000L + time.getNano();

@@ -21,9 +21,11 @@ public enum ServerRole {
   }
 
   /// Returns the role in the certificate of such a server.
-public Role role() { return Role.valueOf(name()); }
+  public Role role() {
+    return Role.valueOf(name());
+  }
 
-public String mainClass() {
+  public String mainClass() {
     return mainClass;
   }
 

@@ -18,6 +18,7 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Role;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -57,7 +58,15 @@ public final class FakeNamespace {
 
   public Skerry client() {
     var caller =
-        new UserAccount("admin", 0, "admin", 0, List.of(), "admin", Optional.empty(), List.of());
+        new UserAccount(
+            "admin",
+            0,
+            "admin",
+            0,
+            List.of(),
+            Optional.of(Role.ADMIN),
+            Optional.empty(),
+            List.of());
     ClusterAdmin cluster = fake(ClusterAdmin.class, Map.of("whoAmI", args -> caller));
     return fake(Skerry.class, Map.of("files", args -> files(), "cluster", args -> cluster));
   }

@@ -111,7 +111,15 @@ final class FakeSide {
                 "commitRecoveryPoint", args -> commit((RecoveryPoint) args[2], (Set<?>) args[3]),
                 "delete", _ -> deleted = true));
     var caller =
-        new UserAccount("admin", 0, "admin", 0, List.of(), "admin", Optional.empty(), List.of());
+        new UserAccount(
+            "admin",
+            0,
+            "admin",
+            0,
+            List.of(),
+            Optional.of(io.skerry.proto.types.Role.ADMIN),
+            Optional.empty(),
+            List.of());
     ClusterAdmin cluster =
         fake(ClusterAdmin.class, Map.of("mirrors", _ -> mirrors, "whoAmI", _ -> caller));
     return fake(Skerry.class, Map.of("cluster", _ -> cluster, "files", _ -> files()));

@@ -14,6 +14,8 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -90,7 +92,11 @@ public final class WorkerServer implements Daemon.Server {
                   metrics::scrape));
       return new WorkerServer(config, membership, runner, status, metrics);
     } catch (SSLException e) {
-      throw new StartRefusedException("the certificate cannot be used: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.server(Role.WORKER, config.node()),
+          "the certificate cannot be used: " + e.getMessage(),
+          e);
     }
   }
 

@@ -37,7 +37,7 @@ public record RegisterNode(
     }
     if (existing.filter(Node::isRemoved).isPresent()) {
       throw new RejectedException(
-          ErrorCode.ROLE_REFUSED,
+          ErrorCode.NODE_REMOVED,
           "Node " + name + " was removed from the cluster; join under another name");
     }
     int id = existing.isPresent() ? existing.get().id() : (int) state.next(Counter.Kind.NODE, 0);

@@ -5,7 +5,6 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
-
 import io.skerry.proto.types.Job;
 
 /// The time until which a background job is paused. Stored in the root group.

@@ -48,7 +48,7 @@ final class RevocationCheck {
   private static Optional<RpcException> check(Node node, PeerCertificate certificate) {
     if (node.adminState() == Node.AdminState.REMOVED) {
       return refusal(
-          ErrorCode.ROLE_REFUSED,
+          ErrorCode.NODE_REMOVED,
           "node %s was removed from the cluster; stop it, or join under another name"
               .formatted(node.name()));
     }

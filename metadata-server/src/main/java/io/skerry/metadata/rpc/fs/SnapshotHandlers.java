@@ -27,8 +27,12 @@ import io.skerry.proto.rpc.RenameSnapshotRequest;
 import io.skerry.proto.rpc.SnapshotInfo;
 import io.skerry.proto.rpc.SnapshotRequest;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
+import io.skerry.proto.rpc.WireSnapshotSource;
+import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.SnapshotSource;
+import io.skerry.proto.wire.WireEnum;
 
 /// gRPC handlers that create, delete, rename, lock and list snapshots.
 public final class SnapshotHandlers implements BindableService {
@@ -132,7 +136,10 @@ public final class SnapshotHandlers implements BindableService {
               .setCreator(snapshot.creator())
               .setLastInode(snapshot.lastInode())
               .setLockedUntilMillis(snapshot.lockedUntilMillis())
-              .setSchedule(snapshot.schedule()));
+              .setSchedule(
+                  Labeled.parse(SnapshotSource.class, snapshot.schedule())
+                      .map(WireEnum.SNAPSHOT_SOURCE::encode)
+                      .orElse(WireSnapshotSource.SNAPSHOT_SOURCE_UNSPECIFIED)));
     }
     return reply.build();
   }

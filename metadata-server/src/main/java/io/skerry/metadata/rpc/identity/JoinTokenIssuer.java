@@ -2,9 +2,9 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.CreateToken;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;

@@ -219,7 +219,8 @@ public record TreeDeleteCheck(
           names.isEmpty() ? "the directory" : "subdirectory " + String.join("/", names);
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "Permission denied: %s %s; nothing was removed".formatted(description, reason));
+          ErrorCode.PERMISSION_DENIED.explain(
+              "%s %s; nothing was removed".formatted(description, reason)));
     }
 
     private Optional<Inode> inode(InodeId id) {

@@ -61,8 +61,9 @@ final class LinkWalk {
       if (!reached.containsAll(boundaries)) {
         throw new RejectedException(
             ErrorCode.PERMISSION_DENIED,
-            "Permission denied: another user's symbolic link leads out of a shared directory; name"
-                + " its target directly if you trust it");
+            ErrorCode.PERMISSION_DENIED.explain(
+                "another user's symbolic link leads out of a shared directory; name"
+                    + " its target directly if you trust it"));
       }
     }
     return result;

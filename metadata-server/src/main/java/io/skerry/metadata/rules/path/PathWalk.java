@@ -297,7 +297,7 @@ public final class PathWalk {
   }
 
   private static RejectedException stale(String reason) {
-    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.text() + ": " + reason);
+    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.explain(reason));
   }
 
   private WalkResult walkComponents(FileTarget target, boolean followLast)

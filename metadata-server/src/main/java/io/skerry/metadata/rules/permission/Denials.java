@@ -27,7 +27,7 @@ public final class Denials {
 
   static RejectedException denied(String explanation) {
     return new RejectedException(
-        ErrorCode.PERMISSION_DENIED, ErrorCode.PERMISSION_DENIED.text() + ": " + explanation);
+        ErrorCode.PERMISSION_DENIED, ErrorCode.PERMISSION_DENIED.explain(explanation));
   }
 
   /// Explains why the caller lacks the permissions in `bits` on an inode.

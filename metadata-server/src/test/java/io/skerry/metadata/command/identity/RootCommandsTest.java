@@ -508,6 +508,6 @@ class RootCommandsTest {
     assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());
     runOk(new RemoveNode(worker, false, List.of()));
     assertRejected(ErrorCode.NOT_FOUND, new RevokeNode(worker, 6_000));
-    assertRejected(ErrorCode.ROLE_REFUSED, register("w1", Role.WORKER, "h:2"));
+    assertRejected(ErrorCode.NODE_REMOVED, register("w1", Role.WORKER, "h:2"));
   }
 }

@@ -129,7 +129,7 @@ class NodeAdminStateTest {
     fixture.assertRejected(ErrorCode.NOT_FOUND, new RemoveNode(1, true, List.of()));
     Node removed = node(1);
     fixture.assertRejected(
-        ErrorCode.ROLE_REFUSED,
+        ErrorCode.NODE_REMOVED,
         new RegisterNode(
             "s1", Role.STORAGE, removed.location(), removed.address(), removed.space()));
   }

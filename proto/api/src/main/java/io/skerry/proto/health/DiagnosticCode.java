@@ -16,4 +16,9 @@ public interface DiagnosticCode extends Labeled {
   default String tag(String message) {
     return message + " [" + label() + ']';
   }
+
+  /// Returns whether [#tag] produced a line with this code. For reading another process's output.
+  default boolean isTagOf(String line) {
+    return line.endsWith(tag(""));
+  }
 }

@@ -70,7 +70,8 @@ public enum ProblemCode implements DiagnosticCode {
   STORAGE_NODE_DOWN(
       "A storage node is down. Its data is re-replicated after `nodeOutTimeout`, unless it is"
           + " in maintenance.",
-      "Start it or repair its network connection."),
+      "Start it or repair its network connection. If it is lost, [replace "
+          + "it](../operations/scaling.md)."),
   STORAGE_NODE_UNREACHABLE(
       "A storage node sends heartbeats, but other servers cannot connect to it.",
       "Open its port in the firewall, or correct `advertise` and `listen`. Do not drain other"

@@ -3,6 +3,7 @@ package io.skerry.proto.health;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.Role;
+import java.nio.file.Path;
 
 /// The part of a cluster that a problem, notice or diagnosis is about. Immutable.
 ///
@@ -26,6 +27,10 @@ public record Subject(Kind kind, String id) {
     PLACEMENT_GROUP,
     /// A file, directory or symbolic link, identified by its absolute path.
     FILE,
+    /// A file or directory on a server's own host, identified by its path.
+    LOCAL_PATH,
+    /// A network address, identified as `host:port`.
+    ADDRESS,
     /// Has no ID, and neither have the following kinds.
     CLUSTER,
     METADATA_SERVERS,
@@ -81,6 +86,11 @@ public record Subject(Kind kind, String id) {
     return new Subject(Kind.NAMESPACE, name);
   }
 
+  /// Returns a file or directory on a server's own host.
+  public static Subject localPath(Path path) {
+    return new Subject(Kind.LOCAL_PATH, path.toString());
+  }
+
   /// Returns a background job.
   public static Subject job(Job job) {
     return new Subject(Kind.JOB, job.label());
@@ -102,7 +112,7 @@ public record Subject(Kind kind, String id) {
   public String toString() {
     return switch (kind) {
       case PLACEMENT_GROUP -> "pg/" + id;
-      case JOB, FILE -> id;
+      case JOB, FILE, LOCAL_PATH, ADDRESS -> id;
       default -> id.isEmpty() ? kind.noun() : kind.noun() + ' ' + id;
     };
   }

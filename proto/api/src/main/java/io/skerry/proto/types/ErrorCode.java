@@ -92,6 +92,8 @@ public enum ErrorCode {
   /// The storage nodes are full, and old versions and trash entries are being deleted. The client
   /// library waits for the space.
   RECLAIMING_SPACE(63, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "Space is being reclaimed"),
+  /// The caller is a storage node or worker that was permanently removed from the cluster.
+  NODE_REMOVED(64, "EACCES", Status.Code.PERMISSION_DENIED, false, "Node was removed"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;
@@ -136,6 +138,18 @@ public enum ErrorCode {
   /// Returns a short description in the style of `strerror`.
   public String text() {
     return text;
+  }
+
+  /// Returns the standard text followed by a reason. Clients show such a message in full, even for
+  /// a code whose other messages they replace with [#text].
+  public String explain(String reason) {
+    return text + ": " + reason;
+  }
+
+  /// Returns whether a message is one that needs no standard text added: that text itself, or the
+  /// result of [#explain].
+  public boolean isCompleteMessage(String message) {
+    return message.equals(text) || message.startsWith(explain(""));
   }
 
   /// Returns the code with this wire number, or [#INTERNAL] if this version does not know it.

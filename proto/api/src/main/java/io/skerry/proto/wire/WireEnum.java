@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.WireNodeState;
 import io.skerry.proto.rpc.WirePlacementState;
 import io.skerry.proto.rpc.WireRevocation;
 import io.skerry.proto.rpc.WireRole;
+import io.skerry.proto.rpc.WireSnapshotSource;
 import io.skerry.proto.rpc.WireSubjectKind;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.Job;
@@ -18,6 +19,7 @@ import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.NodeState;
 import io.skerry.proto.types.PlacementState;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SnapshotSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,9 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
       new WireEnum<>(DataMovement.Kind.class, WireMovementKind.class, "MOVEMENT_KIND_");
   public static final WireEnum<Subject.Kind, WireSubjectKind> SUBJECT_KIND =
       new WireEnum<>(Subject.Kind.class, WireSubjectKind.class, "SUBJECT_KIND_");
+
+  public static final WireEnum<SnapshotSource, WireSnapshotSource> SNAPSHOT_SOURCE =
+      new WireEnum<>(SnapshotSource.class, WireSnapshotSource.class, "SNAPSHOT_SOURCE_");
 
   private final Class<V> valueType;
   private final Map<V, W> encoded;

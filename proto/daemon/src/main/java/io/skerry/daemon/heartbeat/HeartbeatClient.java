@@ -3,6 +3,7 @@ package io.skerry.daemon.heartbeat;
 import io.grpc.Channel;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -35,6 +36,7 @@ public final class HeartbeatClient implements AutoCloseable {
           ErrorCode.WRONG_CLUSTER,
           ErrorCode.CLOCK_SKEW,
           ErrorCode.ROLE_REFUSED,
+          ErrorCode.NODE_REMOVED,
           ErrorCode.UNAUTHENTICATED,
           ErrorCode.INVALID_ARGUMENT);
 
@@ -94,12 +96,29 @@ public final class HeartbeatClient implements AutoCloseable {
     try {
       return registration.get();
     } catch (ExecutionException e) {
-      String reason = ErrorTrailer.reason(Objects.requireNonNullElse(e.getCause(), e));
-      throw new StartRefusedException("the cluster rejected this node: " + reason, e);
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      String reason = ErrorTrailer.reason(cause);
+      throw new StartRefusedException(
+          refusalCode(cause), source.subject(), "the cluster rejected this node: " + reason, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartRefusedException("interrupted while joining the cluster", e);
+      throw new StartRefusedException(
+          RefusalCode.INTERRUPTED, source.subject(), "interrupted while joining the cluster", e);
     }
+  }
+
+  private static RefusalCode refusalCode(Throwable failure) {
+    return switch (errorCode(failure)) {
+      case NODE_REMOVED -> RefusalCode.NODE_REMOVED;
+      case CLOCK_SKEW -> RefusalCode.CLOCK_REJECTED;
+      default -> RefusalCode.REJECTED_BY_CLUSTER;
+    };
+  }
+
+  private static ErrorCode errorCode(Throwable failure) {
+    return ErrorTrailer.detail(failure)
+        .map(it -> ErrorCode.ofNumber(it.getCode()))
+        .orElse(ErrorCode.UNAVAILABLE);
   }
 
   /// Whether the cluster has neither accepted nor rejected this node yet.
@@ -151,10 +170,7 @@ public final class HeartbeatClient implements AutoCloseable {
       registration.complete(response.getNode());
     } catch (IOException | RuntimeException e) {
       failures.increment();
-      ErrorCode code =
-          ErrorTrailer.detail(e)
-              .map(it -> ErrorCode.ofNumber(it.getCode()))
-              .orElse(ErrorCode.UNAVAILABLE);
+      ErrorCode code = errorCode(e);
       if (connected) {
         LOG.atWarn()
             .addKeyValue("server", leader.address())

@@ -1,6 +1,7 @@
 package io.skerry.daemon.heartbeat;
 
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.FormatLevel;
@@ -59,5 +60,9 @@ public final class HeartbeatSource {
     } catch (GeneralSecurityException | IOException e) {
       LOG.atError().addKeyValue("error", e.toString()).log("certificate renewal failed");
     }
+  }
+
+  Subject subject() {
+    return Subject.server(profile.role(), profile.name());
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.daemon.runtime;
 
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.FileDescriptor;
@@ -56,7 +58,7 @@ public final class Daemon {
     try {
       starter.start(Path.of(arguments[1]));
     } catch (StartRefusedException | IllegalArgumentException e) {
-      fail(role, String.valueOf(e.getMessage()));
+      fail(role, describe(e));
     }
     Thread.currentThread().join();
   }
@@ -97,6 +99,16 @@ public final class Daemon {
       server.close();
       throw e;
     }
+  }
+
+  /// Returns the one line that says why a server stops, which ends with a code if it is a refusal.
+  public static String describe(Throwable failure) {
+    if (failure instanceof StartRefusedException refusal) {
+      return refusal.line();
+    }
+    String line =
+        String.valueOf(failure.getMessage()).lines().findFirst().orElse(failure.toString());
+    return failure instanceof ConfigException ? RefusalCode.CONFIGURATION_INVALID.tag(line) : line;
   }
 
   /// Prints one line to standard error and exits with 1, without running shutdown hooks.

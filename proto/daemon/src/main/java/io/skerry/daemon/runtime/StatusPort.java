@@ -104,8 +104,8 @@ public final class StatusPort implements AutoCloseable {
     try {
       return HttpServer.create(listen.socketAddress(), MAX_CONNECTIONS);
     } catch (IOException e) {
-      throw new StartRefusedException(
-          "cannot listen on " + listen + " (" + setting + "): " + e.getMessage(), e);
+      throw StartRefusedException.portUnavailable(
+          listen, "cannot listen on " + listen + " (" + setting + "): " + e.getMessage(), e);
     }
   }
 

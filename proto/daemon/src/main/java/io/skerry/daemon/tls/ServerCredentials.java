@@ -4,6 +4,8 @@ import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -47,6 +49,8 @@ public final class ServerCredentials {
     checkTime(files.ca(), trust.newest(), now, expected.role());
     if (!trust.trusts(chain)) {
       throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_MISMATCHED,
+          Subject.localPath(files.certificate()),
           "certificate " + files.certificate() + " was not issued by " + files.ca());
     }
     checkIdentity(files.certificate(), leaf, expected);
@@ -88,7 +92,11 @@ public final class ServerCredentials {
     try {
       publish(files.key());
     } catch (IOException e) {
-      throw new StartRefusedException("cannot replace " + files.key() + ": " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(files.key()),
+          "cannot replace " + files.key() + ": " + e,
+          e);
     }
   }
 
@@ -105,7 +113,10 @@ public final class ServerCredentials {
       return Pem.certificates(text(file));
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
-          "certificate " + file + " cannot be used: " + e.getMessage(), e);
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(file),
+          "certificate " + file + " cannot be used: " + e.getMessage(),
+          e);
     }
   }
 
@@ -115,7 +126,11 @@ public final class ServerCredentials {
     try {
       return Pem.privateKey(text);
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException("key " + file + " cannot be used: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(file),
+          "key " + file + " cannot be used: " + e.getMessage(),
+          e);
     }
   }
 
@@ -123,10 +138,16 @@ public final class ServerCredentials {
     try {
       if (SecretFilePermissions.isAccessibleToOthers(file)) {
         throw new StartRefusedException(
+            RefusalCode.KEY_FILE_EXPOSED,
+            Subject.localPath(file),
             "key " + file + " is accessible to other users; run: chmod 600 " + file);
       }
     } catch (IOException e) {
-      throw new StartRefusedException("cannot read the mode of " + file + ": " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(file),
+          "cannot read the mode of " + file + ": " + e,
+          e);
     }
   }
 
@@ -134,9 +155,14 @@ public final class ServerCredentials {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
-      throw new StartRefusedException("no such file: " + file, e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE, Subject.localPath(file), "no such file: " + file, e);
     } catch (IOException e) {
-      throw new StartRefusedException("cannot read " + file + ": " + e, e);
+      throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(file),
+          "cannot read " + file + ": " + e,
+          e);
     }
   }
 
@@ -146,6 +172,8 @@ public final class ServerCredentials {
       certificate.checkValidity(Date.from(now));
     } catch (CertificateExpiredException e) {
       throw new StartRefusedException(
+          RefusalCode.CERTIFICATE_EXPIRED,
+          Subject.localPath(file),
           "certificate %s expired at %s (current time: %s); correct the clock, or %s"
               .formatted(
                   file,
@@ -155,6 +183,8 @@ public final class ServerCredentials {
           e);
     } catch (CertificateNotYetValidException e) {
       throw new StartRefusedException(
+          RefusalCode.CERTIFICATE_NOT_YET_VALID,
+          Subject.localPath(file),
           ("certificate %s is not valid until %s (current time: %s); the clock is at least"
                   + " %s days behind and must be corrected")
               .formatted(
@@ -171,6 +201,8 @@ public final class ServerCredentials {
     Optional<PeerIdentity> found = PeerIdentity.of(leaf);
     if (!found.equals(Optional.of(expected))) {
       throw new StartRefusedException(
+          RefusalCode.CREDENTIALS_MISMATCHED,
+          Subject.localPath(file),
           "certificate %s identifies %s, expected %s"
               .formatted(
                   file,
@@ -194,9 +226,14 @@ public final class ServerCredentials {
       }
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
-          "key " + files.key() + " cannot be used: " + e.getMessage(), e);
+          RefusalCode.CREDENTIALS_UNUSABLE,
+          Subject.localPath(files.key()),
+          "key " + files.key() + " cannot be used: " + e.getMessage(),
+          e);
     }
     throw new StartRefusedException(
+        RefusalCode.CREDENTIALS_MISMATCHED,
+        Subject.localPath(files.key()),
         "key " + files.key() + " does not match certificate " + files.certificate());
   }
 }

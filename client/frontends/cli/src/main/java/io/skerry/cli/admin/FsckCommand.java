@@ -76,12 +76,13 @@ public final class FsckCommand extends Subcommand {
   private void check(Skerry skerry, Optional<RemotePath> operand) throws IOException {
     Optional<RemotePath> tree =
         operand.isEmpty() ? operand : Optional.of(realPath(skerry.files(), operand.get()));
-    Predicate<FsckFinding> inside = finding -> tree.isEmpty() || isInside(finding, tree.get());
+    Predicate<FsckFinding> inside =
+        finding -> tree.isEmpty() || finding.isInside(tree.get().path());
     boolean dataOnly = checkData || !without.isEmpty();
     long rows = 0;
     if (!dataOnly) {
       // Include findings without a path: an orphan may have belonged to the tree.
-      rows += skerry.cluster().fsck(reporter(inside.or(it -> !it.subject().startsWith("/"))));
+      rows += skerry.cluster().fsck(reporter(inside.or(it -> !it.hasPath())));
     }
     if (dataOnly || tree.isPresent()) {
       rows += skerry.cluster().fsckData(without, reporter(inside));
@@ -102,10 +103,6 @@ public final class FsckCommand extends Subcommand {
   /// Findings use paths without symbolic links.
   private static RemotePath realPath(FileSystem files, RemotePath operand) throws IOException {
     return RemotePath.parse(Operands.realPath(files, Operands.single(files, operand).path()));
-  }
-
-  private static boolean isInside(FsckFinding finding, RemotePath tree) {
-    return tree.isRoot() || (finding.subject() + '/').startsWith(tree.path() + '/');
   }
 
   private Consumer<FsckFinding> reporter(Predicate<FsckFinding> filter) {

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterHealth;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.Outage;
 import io.skerry.proto.health.HealthNotice;
@@ -31,17 +32,15 @@ public final class HealthCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    Optional<Outage> outage;
-    Optional<HealthReport> report = Optional.empty();
+    ClusterHealth health;
     try (Skerry skerry = new Connections(context()).open()) {
-      outage = OutageOutput.detect(context(), skerry, List.of());
-      if (outage.isEmpty() || outage.get().report().isRootAvailable()) {
-        report = Optional.of(skerry.cluster().health());
-      }
+      health =
+          ClusterHealth.of(skerry.cluster(), OutageOutput.detect(context(), skerry, List.of()));
     }
-    HealthStatus status = outage.isPresent() ? HealthStatus.FAILED : report.orElseThrow().status();
-    List<HealthProblem> reported = report.map(HealthReport::problems).orElse(List.of());
-    List<HealthProblem> problems = outage.map(it -> it.problemsWith(reported)).orElse(reported);
+    HealthStatus status = health.status();
+    List<HealthProblem> problems = health.problems();
+    Optional<HealthReport> report = health.report();
+    Optional<Outage> outage = health.outage();
     if (json) {
       terminal()
           .json(

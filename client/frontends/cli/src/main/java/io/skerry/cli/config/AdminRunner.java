@@ -45,7 +45,7 @@ public final class AdminRunner {
             LocalClusterFile.of(context.processEnvironment()).isPresent()
                 ? " (try: --as admin)"
                 : "";
-        throw new SkerryException(e.errorCode(), e.path(), e.getMessage() + hint, e);
+        throw e.withSuffix(hint);
       }
       throw e;
     }

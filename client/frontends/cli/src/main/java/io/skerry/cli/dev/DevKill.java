@@ -54,7 +54,7 @@ public final class DevKill extends Subcommand {
   private static boolean hasQuorum(LocalCluster cluster) {
     long running =
         cluster.processes(ServerRole.METADATA).stream()
-            .filter(it -> it.state().equals("running"))
+            .filter(it -> it.state() == ServerProcess.State.RUNNING)
             .count();
     return 2 * running > cluster.metadataServers().size();
   }

@@ -33,7 +33,10 @@ public final class StatusText {
     this.isolated = new RelayController(cluster).isolatedNodes();
     boolean metadataRunning =
         processes.stream()
-            .anyMatch(p -> p.node().role() == ServerRole.METADATA && p.state().equals("running"));
+            .anyMatch(
+                p ->
+                    p.node().role() == ServerRole.METADATA
+                        && p.state() == ServerProcess.State.RUNNING);
     boolean external = cluster.metadataServers().isEmpty();
     this.description =
         metadataRunning || external ? cluster.describe(DESCRIBE_TIMEOUT) : Optional.empty();
@@ -102,7 +105,7 @@ public final class StatusText {
           node.rack(),
           node.address(),
           process.pidFile().pid().map(String::valueOf).orElse("-"),
-          isolated.contains(node.name()) ? process.state() + ", isolated" : process.state(),
+          isolated.contains(node.name()) ? process.state() + ", isolated" : process.state().label(),
           groupsLedBy(node.name()));
     }
     nodes.print(terminal);

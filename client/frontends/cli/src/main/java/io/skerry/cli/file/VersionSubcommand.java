@@ -26,12 +26,11 @@ abstract class VersionSubcommand extends PathCommand {
     try {
       execute(files, path);
     } catch (SkerryException e) {
-      String message = String.valueOf(e.getMessage());
-      if (path.names().size() < 2 || !message.endsWith(ErrorCode.NOT_FOUND.text())) {
+      if (path.names().size() < 2 || e.errorCode() != ErrorCode.NOT_FOUND || isKnown(files, path)) {
         throw e;
       }
       String hint = "; to find deleted and renamed files, run skerry version list " + path.parent();
-      throw new SkerryException(e.errorCode(), e.path(), message + hint, e);
+      throw e.withSuffix(hint);
     }
   }
 
@@ -40,4 +39,14 @@ abstract class VersionSubcommand extends PathCommand {
   }
 
   abstract void run(FileVersions versions, String path) throws IOException;
+
+  /// Returns whether the path has a file or a history, so that something else was not found.
+  private static boolean isKnown(FileSystem files, RemotePath path) throws IOException {
+    try {
+      var _ = files.versions().list(path.path());
+      return true;
+    } catch (SkerryException e) {
+      return e.errorCode() != ErrorCode.NOT_FOUND;
+    }
+  }
 }

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
 import io.skerry.client.SnapshotStatus;
+import io.skerry.proto.types.SnapshotSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +37,7 @@ public final class SnapshotList extends SnapshotSubcommand {
           snapshot.created().truncatedTo(ChronoUnit.SECONDS),
           snapshot
               .schedule()
-              .map(it -> it.equals("mirror") ? it : it + " schedule")
+              .map(it -> it == SnapshotSource.MIRROR ? it.label() : it + " schedule")
               .orElse(snapshot.creator()),
           snapshot.lockedUntil().map(Instant::toString).orElse("-"));
     }

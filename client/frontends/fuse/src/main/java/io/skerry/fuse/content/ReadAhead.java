@@ -105,7 +105,7 @@ final class ReadAhead {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String path = reader.status().path();
-      throw new SkerryException(ErrorCode.UNAVAILABLE, path, path + ": interrupted while reading");
+      throw SkerryException.of(ErrorCode.UNAVAILABLE, path, "interrupted while reading");
     }
   }
 

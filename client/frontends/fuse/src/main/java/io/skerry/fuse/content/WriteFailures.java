@@ -50,7 +50,6 @@ final class WriteFailures {
 
   private SkerryException lastError() {
     SkerryException cause = last.orElseThrow();
-    return new SkerryException(
-        cause.errorCode(), cause.path(), String.valueOf(cause.getMessage()), cause);
+    return cause.withSuffix("");
   }
 }

@@ -58,11 +58,10 @@ public final class CallerFileSystems {
     UserAccount user = skerry.cluster().whoAmI();
     boolean superuser = user.role().equals(Role.ADMIN.label());
     if (!superuser && user.impersonationRanges().isEmpty()) {
-      throw new SkerryException(
+      throw SkerryException.of(
           ErrorCode.NOT_PERMITTED,
           user.name(),
-          user.name()
-              + ": allow_other requires permission to impersonate users; an administrator can grant"
+          "allow_other requires permission to impersonate users; an administrator can grant"
               + " it with: skerry user impersonate "
               + user.name()
               + " USERS");

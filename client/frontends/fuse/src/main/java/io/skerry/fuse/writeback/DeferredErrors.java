@@ -51,13 +51,7 @@ public final class DeferredErrors {
   synchronized void record(int uid, QueuedChange change, SkerryException cause) {
     String path = nodes.displayPath(change.node);
     ErrorCode code = cause.errorCode();
-    String reason =
-        code == ErrorCode.LOCK_LOST
-            ? "the delegation was revoked"
-            : String.valueOf(cause.getMessage());
-    if (reason.startsWith(cause.path() + ": ")) {
-      reason = reason.substring(cause.path().length() + 2);
-    }
+    String reason = code == ErrorCode.LOCK_LOST ? "the delegation was revoked" : cause.reason();
     String message =
         (path + (change.creates ? ": not saved: " : ": attributes not saved: ") + reason)
             .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");

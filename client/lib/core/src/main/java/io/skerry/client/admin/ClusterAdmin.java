@@ -286,10 +286,12 @@ public interface ClusterAdmin {
   /// Cancels a drain or ends maintenance.
   void resumeNode(String name) throws SkerryException;
 
-  /// Permanently removes a node. Fails if its data is still needed.
+  /// Permanently removes a node. Fails if its data is still needed. For a metadata server, waits
+  /// until it has left all metadata groups, which normally takes seconds.
   ///
   /// @param lost whether the node is permanently down; removal still fails if it has the last
   ///   replica of a chunk
+  /// @throws SkerryException UNAVAILABLE if the removal is still in progress after a minute
   void removeNode(String name, boolean lost) throws SkerryException;
 
   /// Returns the account that the caller is authenticated as.

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Manages the master key and namespace keys; key material is never returned. Requires the admin
 /// role. Thread-safe. See [ClusterAdmin] for common errors.
@@ -82,4 +83,20 @@ public interface Keys {
   /// @param confirmation must equal `namespace`
   /// @return the backups and servers that may still contain the key
   ErasedKeys erase(String namespace, String confirmation) throws SkerryException;
+
+  /// Waits until the previous MAC secret is no longer accepted, or another rotation has begun. The
+  /// servers bound this wait; interrupt the thread to end it sooner.
+  ///
+  /// @param started the result of [#retireMac]
+  /// @param onProgress called on the calling thread with each status that is not final
+  MacSecretStatus awaitMacRetirement(MacSecretStatus started, Consumer<MacSecretStatus> onProgress)
+      throws SkerryException;
+
+  /// Waits until a namespace's re-encryption is complete or has made no progress for `stallLimit`.
+  ///
+  /// @param onProgress called on the calling thread, several times a second, until it is complete
+  /// @return the last status; empty if no re-encryption was ever started
+  Optional<ReencryptionStatus> awaitReencryption(
+      String namespace, Duration stallLimit, Consumer<ReencryptionStatus> onProgress)
+      throws SkerryException;
 }

@@ -16,6 +16,12 @@ public record MasterKeyStatus(
     servers = List.copyOf(servers);
   }
 
+  /// Returns the servers that are down or may still need an older key. While there are any, retired
+  /// keys must stay in the key stores.
+  public List<Server> laggingServers() {
+    return servers.stream().filter(it -> !it.up() || it.version() != version).toList();
+  }
+
   /// The master keys of one metadata server.
   ///
   /// @param keys names of the keys in its key store

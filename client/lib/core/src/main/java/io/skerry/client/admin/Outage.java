@@ -34,7 +34,7 @@ public record Outage(QuorumReport report, List<RecoveryOption> recovery) {
   }
 
   /// Returns [#problems], followed by the reported problems that have other subjects.
-  public List<HealthProblem> problemsWith(List<HealthProblem> reported) {
+  List<HealthProblem> problemsWith(List<HealthProblem> reported) {
     List<Subject> diagnosed = problems().stream().map(HealthProblem::subject).toList();
     return Stream.concat(
             problems().stream(), reported.stream().filter(it -> !diagnosed.contains(it.subject())))

@@ -4,9 +4,11 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryProvider;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.Diagnostics;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.internal.admin.AdminCalls;
+import io.skerry.client.internal.admin.Diagnoser;
 import io.skerry.client.internal.blockcache.DiskBlockCache;
 import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.buffer.MemoryBudget;
@@ -124,6 +126,11 @@ public final class ClusterConnection implements Skerry {
   @Override
   public ClusterAdmin cluster() {
     return cluster;
+  }
+
+  @Override
+  public Diagnostics diagnostics() {
+    return new Diagnoser(cluster, files);
   }
 
   @Override

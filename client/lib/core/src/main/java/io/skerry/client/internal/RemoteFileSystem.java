@@ -473,8 +473,8 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus createSymbolicLink(String link, String target) throws SkerryException {
     RemotePath parsed = parseBelowRoot(link);
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(target)) {
-      throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, link, link + ": the link text is not valid Unicode");
+      throw SkerryException.of(
+          ErrorCode.INVALID_ARGUMENT, link, "the link text is not valid Unicode");
     }
     var request =
         CreateSymbolicLinkRequest.newBuilder().setLink(parsed.reference()).setTarget(target);

@@ -24,7 +24,7 @@ final class NioExceptions {
   static FileSystemException of(SkerryException failure, Path path, @Nullable Path other) {
     String second = other == null ? null : other.toString();
     FileSystemException exception =
-        create(failure.errorCode(), path.toString(), second, reasonOf(failure));
+        create(failure.errorCode(), path.toString(), second, failure.reason());
     exception.initCause(failure);
     return exception;
   }
@@ -44,15 +44,6 @@ final class NioExceptions {
           new AccessDeniedException(file, other, reason);
       default -> new FileSystemException(file, other, reason);
     };
-  }
-
-  /// Returns the message without its leading path, which may differ from the caller's path.
-  private static String reasonOf(SkerryException failure) {
-    String message = String.valueOf(failure.getMessage());
-    String prefix = failure.path() + ": ";
-    return !failure.path().isEmpty() && message.startsWith(prefix)
-        ? message.substring(prefix.length())
-        : message;
   }
 
   /// Unwraps and translates an error thrown by a client library iterator.

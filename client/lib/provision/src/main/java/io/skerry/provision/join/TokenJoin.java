@@ -5,7 +5,6 @@ import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -107,8 +106,7 @@ public final class TokenJoin {
           token, pending.loadOrCreate(), options.host().stream().toList(), timeout);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
-        throw new SkerryException(
-            e.errorCode(), e.path(), e.getMessage() + "; it is safe to retry the same command", e);
+        throw e.withSuffix("; it is safe to retry the same command");
       }
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
         pending.delete(); // a retry cannot succeed

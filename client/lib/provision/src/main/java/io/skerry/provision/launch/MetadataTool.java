@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -16,9 +17,6 @@ import java.util.regex.Pattern;
 /// [ProvisionException] if its command fails.
 public record MetadataTool(ServerJvm jvm) {
   private static final Pattern CLUSTER = Pattern.compile("\"cluster\"\\s*:\\s*\"([^\"]+)\"");
-  private static final Pattern PREFIX = Pattern.compile("^skerry( [a-z]+)?: ");
-  private static final String ERROR_PREFIX = "skerry metadata: ";
-  private static final String LOG_PREFIX = "{\"timestamp\":";
 
   /// Generates the keys and server directories that a spec file describes.
   ///
@@ -40,9 +38,8 @@ public record MetadataTool(ServerJvm jvm) {
       String text = Files.readString(outputFile);
       Matcher matcher = CLUSTER.matcher(text);
       if (process.exitValue() != 0 || !matcher.find()) {
-        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        String last = lines.isEmpty() ? "no error output" : lines.getLast();
-        throw ProvisionException.of("init failed: " + PREFIX.matcher(last).replaceFirst(""));
+
+        throw ProvisionException.of("init failed: " + lastLine(text).orElse("no error output"));
       }
       return matcher.group(1);
     } catch (InterruptedException e) {
@@ -90,28 +87,31 @@ public record MetadataTool(ServerJvm jvm) {
     run(List.of("simulate", "--spec", spec.toString()), output);
   }
 
-  /// Runs the command and forwards its output, omitting log records.
+  /// Runs the command and forwards its output. Its last line on standard error explains a failure.
   private void run(List<String> arguments, Consumer<String> output) throws IOException {
     List<String> command = jvm.command(ServerRole.METADATA, arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String reason = arguments.getFirst() + " failed";
-    try (var lines = process.inputReader()) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(ERROR_PREFIX)) {
-          reason = line.substring(ERROR_PREFIX.length());
-        } else if (!line.startsWith(LOG_PREFIX)) {
-          output.accept(line);
+    Path errors = Files.createTempFile("skerry-tool", ".log");
+    try {
+      Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+      try (var lines = process.inputReader()) {
+        process.getOutputStream().close();
+        lines.lines().forEach(output);
+        if (process.waitFor() != 0) {
+          throw ProvisionException.of(
+              lastLine(Files.readString(errors)).orElse(arguments.getFirst() + " failed"));
         }
-      }
-      if (process.waitFor() != 0) {
-        throw ProvisionException.of(reason);
+      } finally {
+        process.destroy();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ProvisionException.of("interrupted");
     } finally {
-      process.destroy();
+      Files.deleteIfExists(errors);
     }
+  }
+
+  private static Optional<String> lastLine(String text) {
+    return text.lines().filter(line -> !line.isBlank()).reduce((first, second) -> second);
   }
 }

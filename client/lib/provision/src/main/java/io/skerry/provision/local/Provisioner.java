@@ -11,7 +11,6 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
-import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -47,11 +46,7 @@ public final class Provisioner {
                 admin
                     .cluster()
                     .createJoinToken(
-                        node.role().role(),
-                        node.name(),
-                        node.site(),
-                        node.rack(),
-                        TOKEN_TTL));
+                        node.role().role(), node.name(), node.site(), node.rack(), TOKEN_TTL));
     NodeFiles.writeServer(
         layout.node(node.name()),
         identity,

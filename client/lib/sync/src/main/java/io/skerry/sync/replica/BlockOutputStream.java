@@ -2,6 +2,7 @@ package io.skerry.sync.replica;
 
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -101,7 +102,7 @@ final class BlockOutputStream extends OutputStream {
   /// Names the complete content, inside the current transaction.
   Entry commit(String path, Attributes attributes) throws IOException {
     if (failed) {
-      throw new IOException(path + ": a part of the content could not be stored");
+      throw new EntryException(path, "a part of the content could not be stored");
     }
     if (buffer.size() > 0) {
       storeBuffer();

@@ -58,7 +58,7 @@ record RestoreContext(
   }
 
   static SkerryException notPermitted(String path, String reason) {
-    return new SkerryException(ErrorCode.NOT_PERMITTED, path, path + ": " + reason);
+    return SkerryException.of(ErrorCode.NOT_PERMITTED, path, reason);
   }
 
   Optional<FileStatus> find(String path) throws SkerryException {

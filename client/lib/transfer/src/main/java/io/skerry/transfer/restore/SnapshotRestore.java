@@ -55,8 +55,8 @@ public final class SnapshotRestore {
             .findFirst()
             .orElseThrow(
                 () ->
-                    new SkerryException(
-                        ErrorCode.NOT_FOUND, root, root + ": No such snapshot: \"" + name + '"'));
+                    SkerryException.of(
+                        ErrorCode.NOT_FOUND, root, "No such snapshot: \"" + name + '"'));
     FileStatus entry = files.stat(snapshot.path());
     List<FileStatus> sources = new ArrayList<>(List.of(entry));
     for (String component : path) {

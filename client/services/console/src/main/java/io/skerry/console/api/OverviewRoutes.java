@@ -3,6 +3,7 @@ package io.skerry.console.api;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.ClusterHealth;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
@@ -46,25 +47,17 @@ public final class OverviewRoutes implements AutoCloseable {
   }
 
   private Overview overview() throws SkerryException {
-    Optional<Outage> outage = diagnosis.apply(cluster.quorum(PROBE_TIMEOUT));
-    if (outage.isPresent() && !outage.get().report().isRootAvailable()) {
-      return new Overview(
-          HealthStatus.FAILED,
-          outage.get().problems(),
-          outage,
-          Optional.empty(),
-          List.of(),
-          List.of());
-    }
-    HealthReport health = cluster.health();
-    ClusterDescription description = cluster.describe();
+    ClusterHealth health =
+        ClusterHealth.of(cluster, diagnosis.apply(cluster.quorum(PROBE_TIMEOUT)));
+    Optional<ClusterDescription> description =
+        health.report().isPresent() ? Optional.of(cluster.describe()) : Optional.empty();
     return new Overview(
-        outage.isPresent() ? HealthStatus.FAILED : health.status(),
-        outage.map(it -> it.problemsWith(health.problems())).orElse(health.problems()),
-        outage,
-        Optional.of(health),
-        description.nodes(),
-        description.groups());
+        health.status(),
+        health.problems(),
+        health.outage(),
+        health.report(),
+        description.map(ClusterDescription::nodes).orElse(List.of()),
+        description.map(ClusterDescription::groups).orElse(List.of()));
   }
 
   @Override

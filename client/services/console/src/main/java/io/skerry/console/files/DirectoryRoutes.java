@@ -99,9 +99,7 @@ final class DirectoryRoutes {
   }
 
   private static SkerryException changed(ClusterPath path, String reason) {
-    return new SkerryException(
-        ErrorCode.VERSION_CONFLICT,
-        path.text(),
-        path.text() + ": " + reason + "; refresh the page and try again");
+    return SkerryException.of(
+        ErrorCode.VERSION_CONFLICT, path.text(), reason + "; refresh the page and try again");
   }
 }

@@ -22,6 +22,9 @@ public final class FileRoutes implements AutoCloseable {
     new SnapshotRoutes(skerry.files().snapshots()).register(routes);
     new TrashRoutes(skerry).register(routes);
     restores.register(routes);
+    routes.get(
+        "/api/files/diagnosis",
+        call -> skerry.diagnostics().diagnoseFile(ClusterPath.of(call).text()));
   }
 
   /// Interrupts the snapshot restores in progress.

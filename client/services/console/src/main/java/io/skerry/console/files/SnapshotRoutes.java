@@ -6,6 +6,7 @@ import io.skerry.client.Snapshots;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.types.SnapshotSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ final class SnapshotRoutes {
       Instant created,
       String creator,
       Optional<Instant> lockedUntil,
-      Optional<String> schedule) {
+      Optional<SnapshotSource> schedule) {
     static Snapshot of(SnapshotStatus it) {
       return new Snapshot(
           it.name(), it.path(), it.created(), it.creator(), it.lockedUntil(), it.schedule());

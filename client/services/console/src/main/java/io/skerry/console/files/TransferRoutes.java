@@ -63,10 +63,10 @@ final class TransferRoutes {
     }
     FileStatus status = files.access(path, WRITE);
     if (!status.isRegular()) {
-      throw new SkerryException(
+      throw SkerryException.of(
           ErrorCode.ALREADY_EXISTS,
           path,
-          path + ": exists and is not a regular file; rename or delete it first");
+          "exists and is not a regular file; rename or delete it first");
     }
     return Optional.of(status);
   }

@@ -103,8 +103,8 @@ final class TrashRoutes {
               }
             });
     if (result.selected() == 0) {
-      throw new SkerryException(
-          ErrorCode.NOT_FOUND, path, path + ": nothing in the trash that you may restore");
+      throw SkerryException.of(
+          ErrorCode.NOT_FOUND, path, "nothing in the trash that you may restore");
     }
     return new TreeOutcome(result.selected(), result.restored(), problems);
   }

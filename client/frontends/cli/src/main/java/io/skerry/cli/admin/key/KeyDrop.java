@@ -34,14 +34,12 @@ public final class KeyDrop extends Subcommand {
   private void drop(ClusterAdmin cluster, KeyStoreFile store, KeyStoreText text)
       throws IOException {
     MasterKeyStatus master = cluster.keys().master();
-    for (MasterKeyStatus.Server server : master.servers()) {
-      if (!server.up() || server.version() != master.version()) {
-        throw CommandException.of(
-            "metadata server %s may still need a retired master key to restart; %s"
-                .formatted(
-                    server.name(),
-                    server.up() ? "try again in a moment" : "start it and try again"));
-      }
+    if (!master.laggingServers().isEmpty()) {
+      MasterKeyStatus.Server server = master.laggingServers().getFirst();
+      throw CommandException.of(
+          "metadata server %s may still need a retired master key to restart; %s"
+              .formatted(
+                  server.name(), server.up() ? "try again in a moment" : "start it and try again"));
     }
     List<String> names = text.entries().stream().map(KeyStoreText.Entry::name).toList();
     int activeIndex = names.indexOf(master.name());

@@ -31,8 +31,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin key reencrypt /demo --status --json"
     })
 public final class KeyReencrypt extends Subcommand {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final int POLLS_PER_NOTE = 10;
+  private static final Duration NOTE_INTERVAL = Duration.ofSeconds(5);
 
   @Parameters(paramLabel = "NAMESPACE", description = "Namespace to re-encrypt.")
   private String namespace = "";
@@ -59,6 +58,9 @@ public final class KeyReencrypt extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
+  private String noted = "";
+  private long notedNanos = System.nanoTime();
+
   @Override
   public Integer call() throws IOException {
     if (statusOnly && restart) {
@@ -74,7 +76,7 @@ public final class KeyReencrypt extends Subcommand {
     if (!statusOnly) {
       start(keys, name);
     }
-    ReencryptionStatus status = wait ? await(keys, name, limit) : status(keys, name);
+    ReencryptionStatus status = status(keys, name, limit);
     ReencryptionOutput output = new ReencryptionOutput(name, status, keys.oldKeys(name));
     if (json) {
       terminal().json(output.json());
@@ -100,59 +102,29 @@ public final class KeyReencrypt extends Subcommand {
     }
   }
 
-  private ReencryptionStatus await(Keys keys, String name, Duration limit) throws IOException {
-    ReencryptionStatus status = status(keys, name);
-    long progressNanos = System.nanoTime();
-    String noted = "";
-    for (int polls = 1;
-        !status.isComplete()
-            && Duration.ofNanos(System.nanoTime() - progressNanos).compareTo(limit) < 0;
-        polls++) {
-      pause();
-      ReencryptionStatus previous = status;
-      status = status(keys, name);
-      if (hasProgressed(previous, status)) {
-        progressNanos = System.nanoTime();
-      }
-      String note =
-          ReencryptionOutput.summary(status)
-              + status.blockedFiles().stream()
-                  .findFirst()
-                  .map(it -> "; " + it.path() + ": " + it.reason())
-                  .orElse("");
-      if (polls % POLLS_PER_NOTE == 0 && !json && !status.isComplete() && !note.equals(noted)) {
-        terminal().note(terminal().sanitize(note));
-        noted = note;
-      }
+  /// Prints the progress if it has changed, at most once per interval.
+  private void noteProgress(ReencryptionStatus status) {
+    String note =
+        ReencryptionOutput.summary(status)
+            + status.blockedFiles().stream()
+                .findFirst()
+                .map(it -> "; " + it.path() + ": " + it.reason())
+                .orElse("");
+    if (!json && !note.equals(noted) && System.nanoTime() - notedNanos >= NOTE_INTERVAL.toNanos()) {
+      terminal().note(terminal().sanitize(note));
+      noted = note;
+      notedNanos = System.nanoTime();
     }
-    return status;
   }
 
-  /// Bytes beyond the initial total do not count if only blocked files remain, because their
-  /// writers can add data indefinitely.
-  private static boolean hasProgressed(ReencryptionStatus before, ReencryptionStatus now) {
-    boolean bounded =
-        now.rewrittenBytes() <= now.totalBytes() || now.blockedFiles().size() < now.pendingFiles();
-    return (now.scanning() && now.waitingFor().isEmpty())
-        || now.pendingFiles() < before.pendingFiles()
-        || (bounded && now.rewrittenBytes() > before.rewrittenBytes());
-  }
-
-  private static ReencryptionStatus status(Keys keys, String name) throws IOException {
-    return keys.reencryption(name)
+  private ReencryptionStatus status(Keys keys, String name, Duration limit) throws IOException {
+    return (wait
+            ? keys.awaitReencryption(name, limit, this::noteProgress)
+            : keys.reencryption(name))
         .orElseThrow(
             () ->
                 CommandException.of(
                     "/%s has never been re-encrypted; to start, run: skerry key reencrypt /%s"
                         .formatted(name, name)));
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_INTERVAL);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw CommandException.of("interrupted; the re-encryption continues in the background");
-    }
   }
 }

@@ -7,8 +7,6 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MacSecretStatus;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,7 +24,6 @@ import picocli.CommandLine.Option;
     },
     footer = {"  skerry --as admin key retire --ca", "  skerry --as admin key retire --mac"})
 public final class KeyRetire extends Subcommand {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Option(names = "--ca", description = "Retire the previous certificate authority.")
   private boolean ca;
@@ -39,6 +36,8 @@ public final class KeyRetire extends Subcommand {
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
+
+  private String shown = "";
 
   @Override
   public Integer call() throws IOException {
@@ -53,17 +52,15 @@ public final class KeyRetire extends Subcommand {
   }
 
   private void retireMac(ClusterAdmin cluster) throws IOException {
-    MacSecretStatus status = cluster.keys().retireMac(force);
-    int version = status.version();
-    String shown = "";
-    while (status.rotating() && status.version() == version) {
-      if (!json && !shown.equals(KeyList.summary(status))) {
-        shown = KeyList.summary(status);
-        printLine(shown);
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      status = cluster.keys().mac();
-    }
+    MacSecretStatus status =
+        cluster.keys().awaitMacRetirement(cluster.keys().retireMac(force), this::printProgress);
     printLine(json ? Json.text(KeyList.json(status)) : KeyList.summary(status));
+  }
+
+  private void printProgress(MacSecretStatus status) {
+    if (!json && !shown.equals(KeyList.summary(status))) {
+      shown = KeyList.summary(status);
+      printLine(shown);
+    }
   }
 }

@@ -22,6 +22,7 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateAccessTokenReply;
@@ -72,6 +73,8 @@ import java.util.function.Consumer;
 
 /// Implements [ClusterAdmin] with requests to the leader of the root group.
 public final class AdminCalls implements ClusterAdmin {
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(60);
+
   private final BackupCalls backups;
   private final Keys keys;
   private final MetadataCalls calls;
@@ -445,7 +448,26 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public void removeNode(String name, boolean lost) throws SkerryException {
-    sendNodeRequest(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
+    NodeReply reply = sendNodeRequest(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
+    if (reply.getNode().getRole() == WireEnum.ROLE.encode(Role.METADATA)) {
+      awaitRemoval(name);
+    }
+  }
+
+  private void awaitRemoval(String name) throws SkerryException {
+    long deadlineNanos = System.nanoTime() + REMOVAL_TIMEOUT.toNanos();
+    while (describe().nodes().stream()
+        .map(ClusterDescription.Node::subject)
+        .anyMatch(Subject.metadataServer(name)::equals)) {
+      if (System.nanoTime() - deadlineNanos > 0) {
+        throw new SkerryException(
+            ErrorCode.UNAVAILABLE,
+            "",
+            "removal of %s is still in progress after %d s; see: skerry explain %s"
+                .formatted(name, REMOVAL_TIMEOUT.toSeconds(), name));
+      }
+      Polling.pause("removal of " + name);
+    }
   }
 
   @Override

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /// Implements [Keys] with requests to the leader of the root group.
 final class KeyCalls implements Keys {
@@ -273,5 +274,47 @@ final class KeyCalls implements Keys {
     return new ErasedKeys(
         reply.getBackupsList().stream().map(BackupCalls::status).toList(),
         List.copyOf(reply.getServersList()));
+  }
+
+  @Override
+  public MacSecretStatus awaitMacRetirement(
+      MacSecretStatus started, Consumer<MacSecretStatus> onProgress) throws SkerryException {
+    MacSecretStatus status = started;
+    while (status.rotating() && status.version() == started.version()) {
+      onProgress.accept(status);
+      Polling.pause("the retirement");
+      status = mac();
+    }
+    return status;
+  }
+
+  @Override
+  public Optional<ReencryptionStatus> awaitReencryption(
+      String namespace, Duration stallLimit, Consumer<ReencryptionStatus> onProgress)
+      throws SkerryException {
+    Optional<ReencryptionStatus> status = reencryption(namespace);
+    long progressNanos = System.nanoTime();
+    while (status.isPresent()
+        && !status.get().isComplete()
+        && Duration.ofNanos(System.nanoTime() - progressNanos).compareTo(stallLimit) < 0) {
+      ReencryptionStatus previous = status.get();
+      onProgress.accept(previous);
+      Polling.pause("the re-encryption");
+      status = reencryption(namespace);
+      if (status.isPresent() && hasProgressed(previous, status.get())) {
+        progressNanos = System.nanoTime();
+      }
+    }
+    return status;
+  }
+
+  /// Bytes beyond the initial total do not count if only blocked files remain, because their
+  /// writers can add data indefinitely.
+  private static boolean hasProgressed(ReencryptionStatus before, ReencryptionStatus now) {
+    boolean bounded =
+        now.rewrittenBytes() <= now.totalBytes() || now.blockedFiles().size() < now.pendingFiles();
+    return (now.scanning() && now.waitingFor().isEmpty())
+        || now.pendingFiles() < before.pendingFiles()
+        || (bounded && now.rewrittenBytes() > before.rewrittenBytes());
   }
 }

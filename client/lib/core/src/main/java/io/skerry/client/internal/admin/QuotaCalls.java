@@ -47,10 +47,10 @@ public final class QuotaCalls implements DirectoryQuotas {
   public void set(String directory, long bytes, long inodes) throws SkerryException {
     RemotePath parsed = RemotePath.parseInNamespace(directory);
     if (parsed.isNamespaceRoot()) {
-      throw new SkerryException(
+      throw SkerryException.of(
           ErrorCode.INVALID_ARGUMENT,
           directory,
-          directory + ": is the root of a namespace; use skerry namespace set with quota-bytes");
+          "is the root of a namespace; use skerry namespace set with quota-bytes");
     }
     var request =
         SetDirectoryQuotaRequest.newBuilder()

@@ -169,8 +169,8 @@ public final class AttributeCalls implements FileAttributes {
   private static RemotePath parse(String path) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
     if (parsed.isClusterRoot()) {
-      throw new SkerryException(
-          ErrorCode.NOT_SUPPORTED, path, path + ": the list of namespaces has no attributes");
+      throw SkerryException.of(
+          ErrorCode.NOT_SUPPORTED, path, "the list of namespaces has no attributes");
     }
     return parsed;
   }

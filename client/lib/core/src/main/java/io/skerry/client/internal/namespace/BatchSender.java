@@ -165,11 +165,7 @@ public final class BatchSender {
   }
 
   private static SkerryException forPath(RemotePath path, SkerryException cause) {
-    String message = String.valueOf(cause.getMessage());
-    String prefix = cause.path() + ": ";
-    return path.failure(
-        cause.errorCode(),
-        message.startsWith(prefix) ? message.substring(prefix.length()) : message,
-        cause);
+
+    return path.failure(cause.errorCode(), cause.reason(), cause);
   }
 }

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.SnapshotRequest;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class SnapshotCalls implements Snapshots {
         Optional.of(snapshot.getLockedUntilMillis())
             .filter(it -> it != 0)
             .map(Instant::ofEpochMilli),
-        Optional.of(snapshot.getSchedule()).filter(it -> !it.isEmpty()),
+        WireEnum.SNAPSHOT_SOURCE.find(snapshot.getSchedule()),
         snapshot.getLastInode());
   }
 }

@@ -204,15 +204,15 @@ public record RemotePath(
 
   /// Returns an exception with the message `PATH: reason`.
   public SkerryException failure(ErrorCode code, String reason) {
-    return new SkerryException(code, toString(), this + ": " + reason);
+    return SkerryException.of(code, toString(), reason);
   }
 
   public SkerryException failure(ErrorCode code, String reason, Throwable cause) {
-    return new SkerryException(code, toString(), this + ": " + reason, cause);
+    return SkerryException.of(code, toString(), reason, cause);
   }
 
   private static SkerryException invalidPath(String path, String reason) {
-    return new SkerryException(ErrorCode.INVALID_ARGUMENT, path, path + ": " + reason);
+    return SkerryException.of(ErrorCode.INVALID_ARGUMENT, path, reason);
   }
 
   private static String printable(String text) {

@@ -63,7 +63,7 @@ public final class CallFailedException extends Exception {
 
   /// Returns the user-facing exception for a path.
   public SkerryException forPath(String path) {
-    return new SkerryException(code, path, path + ": " + describe(), this);
+    return SkerryException.of(code, path, describe(), this);
   }
 
   /// Returns the user-facing exception with the server's message unchanged.
@@ -74,10 +74,10 @@ public final class CallFailedException extends Exception {
 
   private String describe() {
     String detail = String.valueOf(getMessage());
-    if (detail.startsWith(code.text() + ": ")) {
-      return detail; // the server added a specific reason
+    if (code.isCompleteMessage(detail)) {
+      return detail;
     }
-    if (STANDARD_TEXT_CODES.contains(code) || detail.isEmpty() || detail.equals(code.text())) {
+    if (STANDARD_TEXT_CODES.contains(code) || detail.isEmpty()) {
       return code.text();
     }
     return SELF_CONTAINED_CODES.contains(code) ? detail : code.text() + " (" + detail + ')';

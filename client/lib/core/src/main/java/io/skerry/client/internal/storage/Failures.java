@@ -24,7 +24,7 @@ public final class Failures {
   /// Copies a sticky error for rethrowing, because try-with-resources cannot suppress an exception
   /// with itself.
   public static SkerryException copyOf(SkerryException e) {
-    return new SkerryException(e.errorCode(), e.path(), String.valueOf(e.getMessage()), e);
+    return e.withSuffix("");
   }
 
   public static SkerryException interrupted(RemotePath path, InterruptedException e) {

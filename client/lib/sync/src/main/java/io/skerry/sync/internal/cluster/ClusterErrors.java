@@ -47,10 +47,8 @@ public final class ClusterErrors {
   }
 
   static IOException withoutPath(SkerryException e) {
-    String message = String.valueOf(e.getMessage());
-    String prefix = e.path() + ": ";
-    return new IOException(
-        "cluster: " + message.substring(message.startsWith(prefix) ? prefix.length() : 0), e);
+
+    return new IOException("cluster: " + e.reason(), e);
   }
 
   /// Reports a restriction that the user may not make.

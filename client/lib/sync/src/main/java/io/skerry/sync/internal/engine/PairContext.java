@@ -4,6 +4,7 @@ import io.skerry.sync.OfflineException;
 import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.state.Database;
@@ -103,7 +104,8 @@ record PairContext(
     if (failure instanceof AccessDeniedException) {
       return "Permission denied";
     }
-    String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-    return message.startsWith(path + ": ") ? message.substring(path.length() + 2) : message;
+    return failure instanceof EntryException entry
+        ? entry.describeFor(path)
+        : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 }

@@ -6,6 +6,7 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.IgnoreRules.Verdict;
@@ -122,7 +123,7 @@ final class Selection {
     } catch (StaleEntryException e) {
       throw e;
     } catch (IOException e) {
-      throw new IOException(path + ": " + pair.describe(path, e), e);
+      throw new EntryException(path, pair.describe(path, e), e);
     }
   }
 

@@ -5,6 +5,7 @@ import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
@@ -149,7 +150,7 @@ final class ChangeBatch {
   private static Outcome failure(String path, IOException cause) {
     return new Outcome.Failed(
         cause instanceof ErrnoException error
-            ? new IOException(path + ": " + error.getReason(), cause)
+            ? new EntryException(path, error.getReason(), cause)
             : cause);
   }
 
@@ -275,7 +276,7 @@ final class ChangeBatch {
   }
 
   private static IOException unstorable(String path) {
-    return new IOException(path + ": this disk cannot store the name; rename it");
+    return new EntryException(path, "this disk cannot store the name; rename it");
   }
 
   private IOException creationFailure(String path, ErrnoException cause) throws IOException {
@@ -315,14 +316,14 @@ final class ChangeBatch {
 
   private Step prepareLink(Target target, String text) throws IOException {
     if (text.isEmpty() || !FileNames.isEncodable(text)) {
-      throw new IOException(target.path() + ": invalid link target");
+      throw new EntryException(target.path(), "invalid link target");
     }
     Descriptor directory = batch().directory();
     try {
       kept.withSpace(DiskCall.of(() -> directory.makeLink(target.stagedName(), text)));
     } catch (ErrnoException e) {
       throw e.isUnsupported() || e.is(Libc.EPERM)
-          ? new IOException(target.path() + ": this disk cannot store symbolic links", e)
+          ? new EntryException(target.path(), "this disk cannot store symbolic links", e)
           : e;
     }
     staged.add(directory);
@@ -331,7 +332,7 @@ final class ChangeBatch {
 
   private Step prepareInstall(Target target, Entry entry, Layout layout) throws IOException {
     if (target.expected().isDirectory()) {
-      throw new IOException(target.path() + ": is a directory");
+      throw new EntryException(target.path(), "is a directory");
     }
     Displacement intent =
         target.expected().isAbsent()

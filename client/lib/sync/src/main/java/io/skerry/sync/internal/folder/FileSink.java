@@ -6,6 +6,7 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.Sink;
@@ -127,13 +128,13 @@ final class FileSink implements Sink {
       try (partial) {
         partial.discard(); // Otherwise a file that does not fit keeps the disk full.
       }
-      throw new IOException(path + ": " + e.getReason(), e);
+      throw new EntryException(path, e.getReason(), e);
     }
   }
 
   private void checkOpen() throws IOException {
     if (closed) {
-      throw new IOException(path + ": the transfer has ended");
+      throw new EntryException(path, "the transfer has ended");
     }
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("interrupted");

@@ -3,6 +3,7 @@ package io.skerry.sync.internal.folder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.ConflictName;
@@ -213,7 +214,7 @@ final class KeptFiles {
       }
       unique = Digest.of(unique.toBytes());
     }
-    throw new IOException(path + ": cannot create a conflict copy of " + batch.pathOf(name));
+    throw new EntryException(path, "cannot create a conflict copy of " + batch.pathOf(name));
   }
 
   void retain(String path, byte[] content) throws IOException {

@@ -3,6 +3,7 @@ package io.skerry.sync.internal.folder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.EntryException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +26,7 @@ final class PartialFiles {
   synchronized Partial open(String path) throws IOException {
     String name = Digest.of(path.getBytes(UTF_8)).toString();
     if (active.contains(name)) {
-      throw new IOException(path + ": is already being written");
+      throw new EntryException(path, "is already being written");
     }
     try (Descriptor directory = state.openOrCreateDirectory(DIRECTORY)) {
       Descriptor data = directory.openOrCreate(name);

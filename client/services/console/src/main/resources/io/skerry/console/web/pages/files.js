@@ -2,6 +2,7 @@ import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
 import { Async, Button, Card, Empty, Notice, PageHeader, Table, Tabs, Time } from '../ui/components.js';
 import { Icon } from '../ui/icons.js';
+import { Diagnosis } from './files/diagnosis.js';
 import { FileView } from './files/file.js';
 import { Folder } from './files/folder.js';
 import { EntryName, Name } from './files/names.js';
@@ -65,7 +66,7 @@ function Browse({ place, params }) {
     <${folder ? Folder : FileView} entry=${entry} place=${place} params=${params} />`;
 }
 
-const VIEWS = new Map([['history', History], ['deleted', DeletedFiles], ['trash', Trash]]);
+const VIEWS = new Map([['history', History], ['deleted', DeletedFiles], ['trash', Trash], ['diagnosis', Diagnosis]]);
 
 function selectView({ inSnapshots, snapshot }, { view, from }) {
   if (!inSnapshots) return [view === 'trash' ? 'trash' : 'browse', VIEWS.get(view) ?? Browse];

@@ -6,9 +6,6 @@ import { Icon } from '../../ui/icons.js';
 
 const COLLAPSED_ITEMS = 4;
 
-/** Capitalizes a server's message, unless it starts with a command or what may be a name. */
-const sentence = (text) => (/^(?!skerry)[a-z-]+([ ,:;(]|$)/.test(text) ? capitalize(text) : text);
-
 function Findings({ title, items }) {
   const [expanded, setExpanded] = useState(false);
   const toggle = items.length > COLLAPSED_ITEMS && html`
@@ -32,19 +29,19 @@ const code = (item) => html` <code class="muted small">${item.code}</code>`;
 const finding = (tone, icon, body) => html`<li class="tone-${tone}"><${Icon} name=${icon} /><div>${body}</div></li>`;
 
 const advice = (title, text) =>
-  text && html`<dl><dt class="muted small">${title}</dt><dd>${sentence(text)}</dd></dl>`;
+  text && html`<dl><dt class="muted small">${title}</dt><dd>${capitalize(text)}</dd></dl>`;
 
 export function Problems({ status, problems }) {
   const items = problems.map((problem) => finding(status === 'failed' ? 'danger' : 'warn', 'alert', html`
     <div class="problem">
-      <div><h3>${subjectTitle(problem.subject)}</h3><p>${sentence(problem.description)}${code(problem)}</p></div>
+      <div><h3>${subjectTitle(problem.subject)}</h3><p>${capitalize(problem.description)}${code(problem)}</p></div>
       ${advice('Automatic action', problem.automaticAction)}
       ${advice('Operator action', problem.operatorAction || 'none needed')}
     </div>`));
   return html`<${Findings} title="Problems" items=${items} />`;
 }
 
-const notices = (items, tone, icon) => items.map((it) => finding(tone, icon, [sentence(it.description), code(it)]));
+const notices = (items, tone, icon) => items.map((it) => finding(tone, icon, [capitalize(it.description), code(it)]));
 
 export const Warnings = ({ health }) => html`
   <${Findings} title="Warnings" items=${notices(health.warnings, 'warn', 'info')} />`;
@@ -62,7 +59,7 @@ function phase({ complete, remainingReplicas, placementGroups, etaSeconds }) {
 }
 
 function movement(item) {
-  const title = item.node ? `Drain of ${item.node}` : sentence(item.kind);
+  const title = item.node ? `Drain of ${item.node}` : capitalize(item.kind);
   const total = item.copiedReplicas + item.remainingReplicas;
   const copied = item.complete ? total : item.copiedReplicas;
   return finding(item.complete ? 'ok' : 'info', item.complete ? 'ok' : 'sync', html`

@@ -95,8 +95,7 @@ const remove = (node, drained, submit) => confirm({
       <${Field} type="checkbox" name="lost" label="The node is permanently lost" hint=${LOST_HINTS[node.role]} />`}`,
   action: 'Remove',
   typeName: node.name,
-  onConfirm: ({ lost }) =>
-    submit('remove', { lost: Boolean(lost) }, `${node.role === 'metadata' ? 'Removing' : 'Removed'} ${node.name}`),
+  onConfirm: ({ lost }) => submit('remove', { lost: Boolean(lost) }, `Removed ${node.name}`),
 });
 
 /** The buttons that apply to a node in its current state. `onChange` receives the name of each successful action. */

@@ -23,7 +23,8 @@ export function FileView({ entry, place: { path, snapshot } }) {
   ];
   const actions = html`
     ${!snapshot && html`
-      <a class="button small" href=${link(path, { view: 'history' })}><${Icon} name="clock" />Version history</a>`}
+      <a class="button small" href=${link(path, { view: 'history' })}><${Icon} name="clock" />Version history</a>
+      <a class="button small" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>`}
     <${Button} small kind="primary" icon="download" onClick=${() => downloadFile(path)}>Download<//>`;
   return html`
     <div class="file-panes">

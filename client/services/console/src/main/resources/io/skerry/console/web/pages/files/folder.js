@@ -151,6 +151,7 @@ export function Folder({ place: { path, snapshot }, params }) {
         <div class="row">
           <${Button} kind="ghost" icon="refresh" label="Refresh" onClick=${reload} />
           <a class="button ghost" href=${link(path, { view: 'deleted' })}><${Icon} name="clock" />Deleted files</a>
+          <a class="button ghost" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>
           <${Button} icon="plus" onClick=${() => createFolder(path, reload)}>New folder<//>
           <${UploadButton} path=${path} />
           <${DropTarget} path=${path} />

@@ -1,0 +1,22 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.Subject;
+import java.util.Optional;
+
+/// Explains the state of one part of a cluster. Thread-safe. Needs a quorum; see [ClusterHealth].
+public interface Diagnostics {
+  /// Diagnoses a subject. Any user may call this, but a file's replicas are located only for those
+  /// who may read it.
+  ///
+  /// @return empty if there is no such subject; a job or a subject without an ID exists only while
+  ///   it has a problem
+  /// @throws SkerryException as [#diagnoseFile] if the subject is a file
+  Optional<Diagnosis> diagnose(Subject subject) throws SkerryException;
+
+  /// Diagnoses a file, directory or symbolic link, which is not followed.
+  ///
+  /// @param path an absolute path within a namespace
+  /// @throws SkerryException NOT_FOUND if it does not exist; INVALID_ARGUMENT if it is `/`
+  Diagnosis diagnoseFile(String path) throws SkerryException;
+}
