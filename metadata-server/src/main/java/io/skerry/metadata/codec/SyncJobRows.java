@@ -1,5 +1,8 @@
 package io.skerry.metadata.codec;
 
+import java.time.Duration;
+import java.util.Optional;
+import io.skerry.proto.types.SyncJobStatus;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.SyncJob;
@@ -11,7 +14,7 @@ final class SyncJobRows {
   private SyncJobRows() {}
 
   static MessageLite message(SyncJob r) {
-    SyncJob.Status status = r.status();
+    SyncJobStatus status = r.status();
     SyncJobRow.Builder row =
         SyncJobRow.newBuilder()
             .setUser(r.user())
@@ -20,7 +23,7 @@ final class SyncJobRows {
             .setDevice(status.device())
             .setPath(status.path())
             .setState(status.state().name())
-            .setIntervalMillis(status.intervalMillis())
+            .setIntervalMillis(status.interval().toMillis())
             .setPendingFiles(status.pendingFiles())
             .setPendingBytes(status.pendingBytes())
             .setErrors(status.errors())
@@ -35,13 +38,12 @@ final class SyncJobRows {
   static Row job(SyncJobRow r) {
     return new SyncJob(
         r.getUser(),
-        r.getId(),
-        new SyncJob.Status(
+        new SyncJobStatus(r.getId(), 
             r.getName(),
             r.getDevice(),
             r.getPath(),
-            SyncJob.State.valueOf(r.getState()),
-            r.getIntervalMillis(),
+            SyncJobStatus.State.valueOf(r.getState()),
+            Optional.empty(), Duration.ofMillis(r.getIntervalMillis()),
             r.getPendingFiles(),
             r.getPendingBytes(),
             r.getErrors(),

@@ -1,9 +1,11 @@
 package io.skerry.metadata.health;
 
+import java.time.temporal.ChronoUnit;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
@@ -65,12 +67,12 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   }
 
   private String describe(Mirror link) {
-    Mirror.Report report = link.report();
+    MirrorReport report = link.report();
     String point =
         link.snapshots()
             .recoveryPoint()
             .map(
-                it -> ", recovery point " + Instant.ofEpochSecond(it.sourceNanos() / 1_000_000_000))
+                it -> ", recovery point " + it.sourceTime().truncatedTo(ChronoUnit.SECONDS))
             .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
     return "mirror %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
         .formatted(
@@ -159,7 +161,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
       return Optional.of(
           named.problem(
               ProblemCode.MIRROR_ERROR, "reports an error", "the service retries", "status"));
-    } else if ((lag - LAG_GRACE_MILLIS) / 2 > settings.intervalMillis()) {
+    } else if ((lag - LAG_GRACE_MILLIS) / 2 > settings.interval().toMillis()) {
       return Optional.of(
           named.problem(
               ProblemCode.MIRROR_BEHIND,

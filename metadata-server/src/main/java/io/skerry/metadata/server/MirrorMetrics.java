@@ -5,7 +5,7 @@ import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.health.MirrorHealth;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
@@ -18,7 +18,7 @@ record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
     }
 
     double recoveryPointSeconds() {
-      return row.snapshots().recoveryPoint().map(it -> it.sourceNanos() / 1e9).orElse(0.0);
+      return row.snapshots().recoveryPoint().map(it -> it.sourceTime().toEpochMilli() / 1e3).orElse(0.0);
     }
   }
 
@@ -48,7 +48,7 @@ record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
     table.gauge(
         "skerry_mirror_interval_seconds",
         "Time between rounds; 0 for continuous mirroring. Root group leader only.",
-        it -> it.settings().intervalMillis() / 1e3);
+        it -> it.settings().interval().toMillis() / 1e3);
     table.gauge(
         "skerry_mirror_paused",
         "1 if the link is paused, otherwise 0. Root group leader only.",

@@ -1,5 +1,10 @@
 package io.skerry.metadata.codec;
 
+import java.time.Duration;
+import java.time.Instant;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.SyncJobStatus;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.AccessToken;
@@ -67,7 +72,7 @@ import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
@@ -305,9 +310,9 @@ public final class SampleRows {
                   MirrorConfig.Role.FROZEN,
                   Optional.of(MirrorConfig.FreezeReason.SWITCHOVER),
                   2,
-                  new MirrorConfig.Remote("c", "n", "h:1"),
+                  new MirrorConfig.Peer("c", "n", "h:1"),
                   "mirror/a",
-                  new MirrorConfig.Settings(5, true, 6, 7, Map.of("a", "b", "c", "d")),
+                  new MirrorConfig.Settings(5, true, Duration.ofMillis(6), 7, Map.of("a", "b", "c", "d")),
                   Optional.of(
                       new MirrorConfig.Request(
                           "r",
@@ -317,18 +322,16 @@ public final class SampleRows {
               new Mirror.Promotion(true, true),
               new Mirror.Fence("mirror/b", -8),
               new Mirror.Snapshots(
-                  List.of("mirror-1"), Optional.of(new Mirror.RecoveryPoint("mirror-1", 9)), true),
+                  List.of("mirror-1"), Optional.of(new MirrorRecoveryPoint("mirror-1", Instant.EPOCH.plusNanos(9))), true),
               new Mirror.Status(
-                  Optional.of(new Mirror.Report(1, 2, 3, 4, 5, List.of("p"), "e")), 10)),
+                  Optional.of(new MirrorReport(Duration.ofMillis(1), 2, 3, 4, 5, List.of("p"), "e")), 10)),
           new SyncJob(
               "alice",
-              "j1",
-              new SyncJob.Status(
+              new SyncJobStatus("j1", 
                   "docs",
                   "laptop",
                   "/home/docs",
-                  SyncJob.State.ATTENTION,
-                  60_000,
+                  SyncJobStatus.State.ATTENTION, Optional.empty(), Duration.ofMinutes(1),
                   1,
                   2,
                   3,

@@ -1,5 +1,8 @@
 package io.skerry.metadata.fsck;
 
+import java.time.Duration;
+import java.util.Optional;
+import io.skerry.proto.types.SyncJobStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.model.Counter;
@@ -41,8 +44,7 @@ class RootChecksTest {
           MetadataGroup.withDefaults(2),
           new SyncJob(
               "alice",
-              "j",
-              new SyncJob.Status("n", "d", "/p", SyncJob.State.IDLE, 1, 0, 0, 0, 0, ""),
+              new SyncJobStatus("j", "n", "d", "/p", SyncJobStatus.State.IDLE, Optional.empty(), Duration.ofMillis(1), 0, 0, 0, 0, ""),
               0,
               0,
               OptionalLong.empty()),

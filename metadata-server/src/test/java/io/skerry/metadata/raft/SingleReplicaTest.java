@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft;
 
+import io.skerry.proto.types.SyncJobStatus;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -125,16 +126,16 @@ final class SingleReplicaTest {
   void syncJobReportsKeepTheRootSnapshotButHideNoOtherChange() throws Exception {
     try (GroupReplica root = startLeader(settings(0, "skerry-test"))) {
       RootGroupCache rows = new RootGroupCache(root, InstantSource.system());
-      var status = new SyncJob.Status("n", "d", "/p", SyncJob.State.IDLE, 1, 0, 0, 0, 0, "");
+      var status = new SyncJobStatus("a", "n", "d", "/p", SyncJobStatus.State.IDLE, Optional.empty(), Duration.ofMillis(1), 0, 0, 0, 0, "");
       commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
       var before = rows.readLinearizable();
-      commit(root, new ReportSyncJob(1, "admin", "a", status, OptionalLong.empty()));
-      commit(root, new ReportSyncJob(2, "admin", "a", status, OptionalLong.empty()));
+      commit(root, new ReportSyncJob(1, "admin", status));
+      commit(root, new ReportSyncJob(2, "admin", status));
       assertSame(before, rows.readLinearizable());
       assertSame(before, rows.currentIfCached().orElseThrow());
 
       pause(root, Duration.ofHours(1));
-      commit(root, new ReportSyncJob(3, "admin", "a", status, OptionalLong.empty()));
+      commit(root, new ReportSyncJob(3, "admin", status));
       assertTrue(rows.isPaused(Job.REPAIR));
     }
   }

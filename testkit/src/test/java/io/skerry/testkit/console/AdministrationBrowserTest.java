@@ -1,5 +1,6 @@
 package io.skerry.testkit.console;
 
+import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,11 +11,11 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
@@ -179,16 +180,16 @@ class AdministrationBrowserTest {
   void showsSyncProblemsAndPausesMirror() throws IOException {
     admin.createNamespace(TestNamespaces.plain("footage"));
     Mirrors mirrors = admin.mirrors();
-    MirrorLink.Peer peer = new MirrorLink.Peer("other", "footage", "paris.example.com:7400");
+    MirrorConfig.Peer peer = new MirrorConfig.Peer("other", "footage", "paris.example.com:7400");
     mirrors.create(
         new MirrorSpec(
             "footage",
             "offsite",
             "offsite",
-            MirrorLink.Role.PRIMARY,
+            MirrorConfig.Role.PRIMARY,
             peer,
             "",
-            MirrorLink.Settings.DEFAULT,
+            MirrorConfig.Settings.DEFAULT,
             false,
             false));
     try {

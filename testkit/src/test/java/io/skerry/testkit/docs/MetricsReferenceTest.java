@@ -1,5 +1,6 @@
 package io.skerry.testkit.docs;
 
+import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -108,9 +109,9 @@ final class MetricsReferenceTest {
     CliRun cli = CliRun.of(cluster, home, List.of("admin"));
     cli.succeed("namespace create far --sites a=1,b=1 --async-sites b --min-replicas 1".split(" "));
     cli.succeed("namespace", "set", "far", "quota-bytes=1G", "quota-inodes=100");
-    var peer = new MirrorLink.Peer("other", "demo", "");
-    var role = MirrorLink.Role.PRIMARY;
-    var settings = MirrorLink.Settings.DEFAULT;
+    var peer = new MirrorConfig.Peer("other", "demo", "");
+    var role = MirrorConfig.Role.PRIMARY;
+    var settings = MirrorConfig.Settings.DEFAULT;
     var link = new MirrorSpec("demo", "link", "link", role, peer, "", settings, true, false);
     admin.cluster().mirrors().create(link);
     assertThrows(IOException.class, () -> admin.files().stat("/demo/missing"));

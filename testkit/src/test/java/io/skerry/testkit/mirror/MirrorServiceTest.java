@@ -1,5 +1,6 @@
 package io.skerry.testkit.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,11 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.FreezeReason;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorLink.Settings;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.LinkConflictRules;
@@ -94,7 +94,7 @@ class MirrorServiceTest extends TwoNamespaces {
     // An idle link stops taking snapshots.
     eventually(
         () -> {
-          Optional<RecoveryPoint> idle = row(first).recoveryPoint();
+          Optional<MirrorRecoveryPoint> idle = row(first).recoveryPoint();
           assertEquals(0, at(first).verify().divergent());
           return idle.equals(row(first).recoveryPoint());
         });
@@ -180,8 +180,8 @@ class MirrorServiceTest extends TwoNamespaces {
     // The replica has received a round that the source no longer knows.
     mirrors.acquire(second.namespace(), id);
     write(b + "newer", "two");
-    RecoveryPoint old = row(second).recoveryPoint().orElseThrow();
-    RecoveryPoint lost = new RecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
+    MirrorRecoveryPoint old = row(second).recoveryPoint().orElseThrow();
+    MirrorRecoveryPoint lost = new MirrorRecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
     mirrors.commitRecoveryPoint(second.namespace(), id, lost, Set.of());
 
     assertRefused("failover --force", this::runOnce);
@@ -203,7 +203,7 @@ class MirrorServiceTest extends TwoNamespaces {
     mirrors.acquire(second.namespace(), id);
     edit(b + "file", "bad");
     files.setTimes(b + "file", Optional.of(Instant.EPOCH), Optional.of(Instant.EPOCH));
-    RecoveryPoint point = mirrors.createSnapshot(first.namespace(), id, Set.of());
+    MirrorRecoveryPoint point = mirrors.createSnapshot(first.namespace(), id, Set.of());
     mirrors.commitRecoveryPoint(second.namespace(), id, point, Set.of());
     Files.writeString(directory.resolve("verification"), Instant.EPOCH + "\n0\n0\n0");
 

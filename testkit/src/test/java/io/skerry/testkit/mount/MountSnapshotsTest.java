@@ -1,5 +1,6 @@
 package io.skerry.testkit.mount;
 
+import io.skerry.proto.types.MirrorConfig;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -39,16 +40,16 @@ class MountSnapshotsTest extends MountFixture {
                   name,
                   name,
                   name,
-                  MirrorLink.Role.PRIMARY,
-                  new MirrorLink.Peer("c", "far", ""),
+                  MirrorConfig.Role.PRIMARY,
+                  new MirrorConfig.Peer("c", "far", ""),
                   "",
-                  MirrorLink.Settings.DEFAULT,
+                  MirrorConfig.Settings.DEFAULT,
                   true,
                   false));
       try {
         Path dir = mount("one").dir();
         Files.writeString(Files.createDirectories(dir.resolve("a/s/d")).resolve("f"), "old");
-        mirrors.update(link.withRole(MirrorLink.Role.REPLICA, 1));
+        mirrors.update(link.withRole(MirrorConfig.Role.REPLICA, 1));
         assertEquals("{'EROFS'}", python(dir, MUTATIONS.replace(".snapshots", "a")));
         assertEquals("old", Files.readString(dir.resolve("a/s/d/f")));
       } finally {

@@ -9,7 +9,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;

@@ -1,5 +1,6 @@
 package io.skerry.testkit.security;
 
+import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -171,10 +172,10 @@ class P4ReencryptionTest {
             "coded",
             "link",
             "link",
-            MirrorLink.Role.REPLICA,
-            new MirrorLink.Peer("c", "far", ""),
+            MirrorConfig.Role.REPLICA,
+            new MirrorConfig.Peer("c", "far", ""),
             "",
-            MirrorLink.Settings.DEFAULT,
+            MirrorConfig.Settings.DEFAULT,
             true,
             false));
     mirrors.acquire("coded", "link");

@@ -1,5 +1,7 @@
 package io.skerry.testkit.semantics;
 
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,15 +45,15 @@ class MirrorRolesTest {
   private static final String FILE = "/" + NAME + "/file";
   private static final String OTHER = "/" + NAME + "/other";
 
-  private static MirrorSpec spec(String name, MirrorLink.Role role) {
+  private static MirrorSpec spec(String name, MirrorConfig.Role role) {
     return new MirrorSpec(
         name,
         name,
         name,
         role,
-        new MirrorLink.Peer("c", "far", "host:1"),
+        new MirrorConfig.Peer("c", "far", "host:1"),
         "",
-        MirrorLink.Settings.DEFAULT,
+        MirrorConfig.Settings.DEFAULT,
         true,
         false);
   }
@@ -82,7 +84,7 @@ class MirrorRolesTest {
                   .with(NamespaceSetting.TRASH, Duration.ofHours(1)));
       FileSystem files = admin.files();
       Mirrors mirrors = admin.cluster().mirrors();
-      MirrorLink link = mirrors.create(spec(NAME, MirrorLink.Role.PRIMARY));
+      MirrorLink link = mirrors.create(spec(NAME, MirrorConfig.Role.PRIMARY));
       for (String path : List.of(FILE, FILE, OTHER)) {
         write(files, path);
       }
@@ -91,7 +93,7 @@ class MirrorRolesTest {
       FileEditor editor = files.edit(FILE, CreateOptions.defaults().updating());
       editor.write(0, new byte[9], 0, 9);
       StagedFile staged = files.stage(OTHER, "tag", false);
-      mirrors.update(link.withFrozen(MirrorLink.FreezeReason.SWITCHOVER));
+      mirrors.update(link.withFrozen(MirrorConfig.FreezeReason.SWITCHOVER));
       try {
         assertReadOnly(
             editor::close,
@@ -124,12 +126,12 @@ class MirrorRolesTest {
         Skerry alice = cluster.connect("alice")) {
       admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice"));
       Mirrors mirrors = admin.cluster().mirrors();
-      mirrors.create(spec(name, MirrorLink.Role.REPLICA));
+      mirrors.create(spec(name, MirrorConfig.Role.REPLICA));
       try {
         assertReadOnly(() -> write(admin.files(), "/roles-replica/f"));
         assertTrue(mirrors.acquire(name, name).held());
         write(admin.files(), "/roles-replica/f");
-        var point = new MirrorLink.RecoveryPoint("mirror-1", Instant.ofEpochSecond(60, 7));
+        var point = new MirrorRecoveryPoint("mirror-1", Instant.ofEpochSecond(60, 7));
         mirrors.commitRecoveryPoint(name, name, point, Set.of());
         assertEquals(3, alice.files().stat("/roles-replica/.snapshots/mirror-1/f").size());
         assertTrue(

@@ -3,7 +3,7 @@ package io.skerry.mirror;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;

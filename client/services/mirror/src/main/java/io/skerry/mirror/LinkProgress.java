@@ -1,7 +1,7 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.mirror.ChangeTracker.Backlog;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Problem;

@@ -1,8 +1,9 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.sync.Side;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -35,7 +36,7 @@ record LinkRows(MirrorLink local, MirrorLink remote) {
   }
 
   static String peerOf(MirrorLink row) {
-    MirrorLink.Peer peer = row.peer();
+    MirrorConfig.Peer peer = row.peer();
     return "/"
         + peer.namespace()
         + " at "

@@ -1,10 +1,10 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.FreezeReason;
-import io.skerry.client.admin.MirrorLink.Request;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.ChangeTracker.Backlog;
 import io.skerry.mirror.MirrorPlanner.Action;

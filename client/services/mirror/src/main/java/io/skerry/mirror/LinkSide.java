@@ -1,10 +1,10 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Request;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -93,7 +93,7 @@ final class LinkSide {
     modify(row -> Requests.with(row, request, state, result));
   }
 
-  synchronized void commit(RecoveryPoint point, Set<String> retained) throws SkerryException {
+  synchronized void commit(MirrorRecoveryPoint point, Set<String> retained) throws SkerryException {
     remember(mirrors.commitRecoveryPoint(namespace, id, point, retained));
   }
 
@@ -101,7 +101,7 @@ final class LinkSide {
     mirrors.report(namespace, id, report);
   }
 
-  RecoveryPoint createSnapshot(Set<String> retained) throws SkerryException {
+  MirrorRecoveryPoint createSnapshot(Set<String> retained) throws SkerryException {
     return mirrors.createSnapshot(namespace, id, retained);
   }
 
@@ -119,7 +119,7 @@ final class LinkSide {
   }
 
   /// Returns whether the live tree differs from a snapshot.
-  boolean differsFrom(RecoveryPoint point) throws IOException {
+  boolean differsFrom(MirrorRecoveryPoint point) throws IOException {
     try {
       return client
           .files()

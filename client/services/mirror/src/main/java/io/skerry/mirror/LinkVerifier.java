@@ -1,6 +1,6 @@
 package io.skerry.mirror;
 
-import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.mirror.MirrorOperations.Verification;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Cancellation;

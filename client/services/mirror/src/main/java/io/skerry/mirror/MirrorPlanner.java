@@ -1,10 +1,10 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.FreezeReason;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Request;
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.sync.Side;
 import java.time.Instant;
 import java.util.Locale;
@@ -69,7 +69,7 @@ final class MirrorPlanner {
   }
 
   private static Instant timeOf(MirrorLink row) {
-    return row.recoveryPoint().map(RecoveryPoint::sourceTime).orElse(Instant.MIN);
+    return row.recoveryPoint().map(MirrorRecoveryPoint::sourceTime).orElse(Instant.MIN);
   }
 
   static String rollbackMessage(LinkRows rows, Side source) {

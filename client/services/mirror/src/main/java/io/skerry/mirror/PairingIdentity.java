@@ -1,5 +1,6 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
@@ -70,8 +71,8 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
   }
 
   /// Describes this side for the row of the other.
-  MirrorLink.Peer asPeer() {
-    return new MirrorLink.Peer(
+  MirrorConfig.Peer asPeer() {
+    return new MirrorConfig.Peer(
         joined.cluster(), account.namespace(), joined.metadataServers().get(0));
   }
 

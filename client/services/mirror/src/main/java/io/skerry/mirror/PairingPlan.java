@@ -2,8 +2,8 @@ package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;

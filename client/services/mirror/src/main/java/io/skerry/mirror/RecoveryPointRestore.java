@@ -1,7 +1,7 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.SnapshotStatus;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
 import io.skerry.client.error.SkerryException;
 import io.skerry.transfer.restore.RestoreListener;
 import io.skerry.transfer.restore.SnapshotRestore;
@@ -25,7 +25,7 @@ final class RecoveryPointRestore implements RestoreListener {
   /// @return the snapshot that keeps the previous tree; empty if nothing had to change
   static Optional<String> run(LinkSide side, boolean force, Consumer<String> progress)
       throws IOException {
-    Optional<RecoveryPoint> point = side.row().recoveryPoint();
+    Optional<MirrorRecoveryPoint> point = side.row().recoveryPoint();
     if (point.isEmpty() || !side.differsFrom(point.get())) {
       return Optional.empty();
     }

@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
@@ -36,11 +36,11 @@ final class RecoveryPoints {
   SyncReport advance(Side from, Replication replication) throws IOException {
     LinkSide source = link.on(from);
     LinkSide target = link.on(from.other());
-    Optional<String> common = target.row().recoveryPoint().map(RecoveryPoint::snapshot);
+    Optional<String> common = target.row().recoveryPoint().map(MirrorRecoveryPoint::snapshot);
     Set<String> retained = new HashSet<>(pinned);
     common.ifPresent(retained::add);
     attempted.ifPresent(retained::add);
-    RecoveryPoint point = source.createSnapshot(retained);
+    MirrorRecoveryPoint point = source.createSnapshot(retained);
     attempted = Optional.of(point.snapshot());
     // Checked after the snapshot was taken, because a rollback can happen between any two calls.
     if (common.isPresent() && !source.hasSnapshot(common.get())) {
@@ -68,7 +68,7 @@ final class RecoveryPoints {
                 + name);
   }
 
-  private void commit(LinkSide source, LinkSide target, RecoveryPoint point) throws IOException {
+  private void commit(LinkSide source, LinkSide target, MirrorRecoveryPoint point) throws IOException {
     synchronized (retention) {
       target.commit(point, pinned);
       source.commit(point, pinned);

@@ -1,7 +1,7 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.proto.types.MirrorConfig.Request;
 import java.util.Optional;
 
 /// Interprets the request in a link's row. While a request is pending, its result field holds its

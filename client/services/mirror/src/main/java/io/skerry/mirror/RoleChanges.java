@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Side;
 import io.skerry.sync.namespace.DivergenceRescue;
@@ -76,7 +76,7 @@ final class RoleChanges {
     // A frozen side cannot change without a new epoch, so a repetition can use the same snapshot.
     String last = "before-failback-" + old.row().id() + '-' + old.row().epoch();
     old.preserve(last);
-    Optional<RecoveryPoint> common = primary.row().recoveryPoint();
+    Optional<MirrorRecoveryPoint> common = primary.row().recoveryPoint();
     if (common.isPresent() && old.hasSnapshot(common.get().snapshot())) {
       old.commit(common.get(), Set.of());
     }
@@ -87,7 +87,7 @@ final class RoleChanges {
             .recoveryPoint()
             .filter(
                 own -> common.isPresent() && !own.sourceTime().isAfter(common.get().sourceTime()))
-            .map(RecoveryPoint::snapshot)
+            .map(MirrorRecoveryPoint::snapshot)
             .orElse("");
     DivergenceRescue.Result result =
         DivergenceRescue.run(old.tree(), base, last, primary.tree(), "failback");

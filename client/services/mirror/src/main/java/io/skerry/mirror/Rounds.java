@@ -1,7 +1,7 @@
 package io.skerry.mirror;
 
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;

@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -9,8 +10,7 @@ import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
@@ -88,7 +88,7 @@ final class FakeSide {
   }
 
   String recoveryPoint() {
-    return row.recoveryPoint().map(RecoveryPoint::snapshot).orElse("");
+    return row.recoveryPoint().map(MirrorRecoveryPoint::snapshot).orElse("");
   }
 
   void failNext(String method) {
@@ -108,7 +108,7 @@ final class FakeSide {
                 "acquire", _ -> row,
                 "update", args -> update((MirrorLink) args[0]),
                 "createSnapshot", args -> createSnapshot((Set<?>) args[2]),
-                "commitRecoveryPoint", args -> commit((RecoveryPoint) args[2], (Set<?>) args[3]),
+                "commitRecoveryPoint", args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
                 "delete", _ -> deleted = true));
     var caller =
         new UserAccount(
@@ -214,13 +214,13 @@ final class FakeSide {
     return row;
   }
 
-  private RecoveryPoint createSnapshot(Set<?> retained) {
+  private MirrorRecoveryPoint createSnapshot(Set<?> retained) {
     release(retained);
     snapshots.add(Integer.toString(++clock));
-    return new RecoveryPoint(Integer.toString(clock), Instant.ofEpochSecond(clock));
+    return new MirrorRecoveryPoint(Integer.toString(clock), Instant.ofEpochSecond(clock));
   }
 
-  private MirrorLink commit(RecoveryPoint point, Set<?> retained) {
+  private MirrorLink commit(MirrorRecoveryPoint point, Set<?> retained) {
     snapshots.add(point.snapshot());
     row = copy(row, row.revision(), Optional.of(point));
     release(retained);
@@ -231,7 +231,7 @@ final class FakeSide {
     snapshots.removeIf(name -> !retained.contains(name) && !name.equals(recoveryPoint()));
   }
 
-  private static MirrorLink copy(MirrorLink it, long revision, Optional<RecoveryPoint> point) {
+  private static MirrorLink copy(MirrorLink it, long revision, Optional<MirrorRecoveryPoint> point) {
     return new MirrorLink(
         it.namespace(),
         it.id(),

@@ -1,14 +1,15 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
-import io.skerry.client.admin.MirrorLink.Request;
-import io.skerry.client.admin.MirrorLink.Role;
-import io.skerry.client.admin.MirrorLink.Settings;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.mirror.MirrorPlanner.Action;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Side;
@@ -22,7 +23,7 @@ import java.util.Set;
 ///
 /// @param running the step that the service has planned, possibly from rows that have since changed
 record LinkModel(Site local, Site remote, Optional<Running> running) {
-  private static final MirrorLink.Peer PEER = new MirrorLink.Peer("c", "data", "");
+  private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
       new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false);
 
@@ -45,16 +46,10 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
         "id",
         "data",
         1,
-        role,
-        Optional.empty(),
-        epoch,
-        PEER,
-        "",
-        Settings.DEFAULT,
-        Optional.empty(),
+        new MirrorConfig(role, Optional.empty(), epoch, PEER, "", Settings.DEFAULT, Optional.empty()),
         false,
         true,
-        Optional.of(new RecoveryPoint(Integer.toString(point), Instant.ofEpochSecond(point))),
+        Optional.of(new MirrorRecoveryPoint(Integer.toString(point), Instant.ofEpochSecond(point))),
         STATUS);
   }
 
@@ -64,13 +59,7 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
         "id",
         "data",
         1,
-        row.role(),
-        row.freezeReason(),
-        row.epoch(),
-        PEER,
-        "",
-        row.settings(),
-        row.request(),
+        row.config().withPeer(PEER).withPrincipal(""),
         promoted,
         true,
         row(Role.PRIMARY, 1, point).recoveryPoint(),

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.FreezeReason;
-import io.skerry.client.admin.MirrorLink.Request;
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.mirror.MirrorPlanner.Action;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Side;

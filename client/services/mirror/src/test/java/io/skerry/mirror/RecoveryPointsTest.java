@@ -3,7 +3,7 @@ package io.skerry.mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.client.error.SkerryException;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.identity;
 
+import java.time.Duration;
+import io.skerry.proto.types.SyncJobStatus;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
@@ -20,9 +22,9 @@ import java.util.stream.LongStream;
 /// Creates or replaces the record of a sync job.
 ///
 /// @param user the authenticated caller
-/// @param successAgeMillis age of the last success; empty keeps the recorded time
+/// @param status keeps the recorded time of the last success if it has none
 public record ReportSyncJob(
-    long nowMillis, String user, String id, SyncJob.Status status, OptionalLong successAgeMillis)
+    long nowMillis, String user, SyncJobStatus status)
     implements Command {
   static final int MAX_JOBS_PER_USER = 100;
 
@@ -40,7 +42,7 @@ public record ReportSyncJob(
     }
     validate();
     state.require(User.key(user), ErrorCode.UNAUTHENTICATED);
-    Optional<SyncJob> previous = state.get(SyncJob.key(user, id));
+    Optional<SyncJob> previous = state.get(SyncJob.key(user, status.id()));
     if (previous.isEmpty()
         && state.scan(SyncJob.of(user), MAX_JOBS_PER_USER).size() == MAX_JOBS_PER_USER) {
       throw new RejectedException(
@@ -48,25 +50,25 @@ public record ReportSyncJob(
           user + " has " + MAX_JOBS_PER_USER + " sync jobs, which is the limit; remove some");
     }
     OptionalLong lastSuccess =
-        successAgeMillis.isPresent()
-            ? OptionalLong.of(Math.max(0, nowMillis - successAgeMillis.getAsLong()))
+        status.sinceLastSuccess().isPresent()
+            ? OptionalLong.of(Math.max(0, nowMillis - status.sinceLastSuccess().get().toMillis()))
             : previous.map(SyncJob::lastSuccessMillis).orElse(OptionalLong.empty());
     long firstReport = previous.map(SyncJob::firstReportMillis).orElse(nowMillis);
-    state.put(new SyncJob(user, id, status, firstReport, nowMillis, lastSuccess));
+    state.put(new SyncJob(user, status, firstReport, nowMillis, lastSuccess));
     return Outcome.done();
   }
 
   private void validate() throws RejectedException {
-    requireId(id);
+    requireId(status.id());
     requireText("name", status.name(), 1, 255);
     requireText("device", status.device(), 1, 255);
     requireText("path", status.path(), 1, 4_096);
     requireText("message", status.message(), 0, 1_024);
-    if (status.intervalMillis() <= 0) {
+    if (status.interval().toMillis() <= 0) {
       throw invalid("The interval of a sync job must be positive");
     }
     if (LongStream.of(
-            successAgeMillis.orElse(0),
+            status.sinceLastSuccess().orElse(Duration.ZERO).toMillis(),
             status.pendingFiles(),
             status.pendingBytes(),
             status.errors(),

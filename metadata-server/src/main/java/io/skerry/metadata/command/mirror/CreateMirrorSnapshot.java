@@ -5,6 +5,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
@@ -43,10 +44,10 @@ public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<Stri
   }
 
   /// Returns the name and time of the snapshot that an outcome describes.
-  public static Mirror.RecoveryPoint result(Mirror link, Outcome.Done outcome) {
-    long nanos = outcome.ids().getFirst();
-    String time = TIME.format(Instant.EPOCH.plusNanos(nanos));
-    return new Mirror.RecoveryPoint(
-        Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast(), nanos);
+  public static MirrorRecoveryPoint result(Mirror link, Outcome.Done outcome) {
+    Instant taken = Instant.EPOCH.plusNanos(outcome.ids().getFirst());
+String time = TIME.format(taken);
+    return new MirrorRecoveryPoint(
+        Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast(), taken);
   }
 }

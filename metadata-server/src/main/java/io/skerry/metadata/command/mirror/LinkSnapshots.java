@@ -1,5 +1,6 @@
 package io.skerry.metadata.command.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
@@ -46,7 +47,7 @@ final class LinkSnapshots {
   }
 
   /// Deletes the earlier snapshots except for the given ones, and stores the link.
-  void retain(Optional<Mirror.RecoveryPoint> point, List<String> retained)
+  void retain(Optional<MirrorRecoveryPoint> point, List<String> retained)
       throws RejectedException {
     for (String name : link.snapshots().names()) {
       if (!retained.contains(name) && point.filter(it -> it.snapshot().equals(name)).isEmpty()) {

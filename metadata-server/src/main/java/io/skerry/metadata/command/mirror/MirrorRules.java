@@ -4,8 +4,8 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
-import io.skerry.metadata.model.mirror.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 import java.util.Optional;
@@ -48,13 +48,13 @@ final class MirrorRules {
     if (config.freezeReason().isPresent() != (config.role() == Role.FROZEN)) {
       throw invalid("A frozen mirror needs a reason, and other roles have none");
     }
-    MirrorConfig.Remote peer = config.peer();
-    if (Stream.of(peer.cluster(), peer.namespace(), peer.address(), config.principal())
+    MirrorConfig.Peer peer = config.peer();
+    if (Stream.of(peer.clusterId(), peer.namespace(), peer.address(), config.principal())
         .anyMatch(it -> !printable(it).equals(it))) {
       throw invalid("The peer or principal of a mirror is too long or has control characters");
     }
     MirrorConfig.Settings settings = config.settings();
-    if (settings.version() < 0 || settings.intervalMillis() < 0 || settings.bytesPerSecond() < 0) {
+    if (settings.version() < 0 || settings.interval().isNegative() || settings.bytesPerSecond() < 0) {
       throw invalid("The settings of a mirror must not be negative");
     }
     if (settings.options().entrySet().stream()

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.mirror;
 
+import java.time.Duration;
+import io.skerry.proto.types.MirrorReport;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
@@ -15,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /// Replaces the status report of a link.
-public record ReportMirror(long nowMillis, MirrorAccess access, Mirror.Report report)
+public record ReportMirror(long nowMillis, MirrorAccess access, MirrorReport report)
     implements ClientCommand {
-  private static final int MAX_PATHS = 20;
+  
 
   @Override
   public CommandProperties properties() {
@@ -28,7 +30,7 @@ public record ReportMirror(long nowMillis, MirrorAccess access, Mirror.Report re
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.requireHeld(state);
     if (LongStream.of(
-            report.lagMillis(),
+            report.lag().toMillis(),
             report.backlogFiles(),
             report.backlogBytes(),
             report.conflicts(),
@@ -36,14 +38,14 @@ public record ReportMirror(long nowMillis, MirrorAccess access, Mirror.Report re
         .anyMatch(value -> value < 0)) {
       throw invalid("The lag and the counts in a mirror report must not be negative");
     }
-    Mirror.Report stored =
-        new Mirror.Report(
-            Math.min(report.lagMillis(), nowMillis),
+    MirrorReport stored =
+        new MirrorReport(
+            Duration.ofMillis(Math.min(report.lag().toMillis(), nowMillis)),
             report.backlogFiles(),
             report.backlogBytes(),
             report.conflicts(),
             report.divergent(),
-            report.divergentPaths().stream().limit(MAX_PATHS).map(MirrorRules::printable).toList(),
+            report.divergentPaths().stream().limit(MirrorReport.MAX_PATHS).map(MirrorRules::printable).toList(),
             MirrorRules.printable(report.error()));
     state.put(link.withStatus(new Mirror.Status(Optional.of(stored), nowMillis)));
     return Outcome.done();

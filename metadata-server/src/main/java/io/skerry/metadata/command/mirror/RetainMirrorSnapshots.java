@@ -1,5 +1,6 @@
 package io.skerry.metadata.command.mirror;
 
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
@@ -9,7 +10,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -21,7 +22,7 @@ import java.util.Optional;
 /// @param point a new recovery point. At a replica it ends a round, so the tree is consistent: the
 ///   command takes that snapshot and the scheduled ones that are due.
 public record RetainMirrorSnapshots(
-    long nowNanos, MirrorAccess access, Optional<Mirror.RecoveryPoint> point, List<String> retained)
+    long nowNanos, MirrorAccess access, Optional<MirrorRecoveryPoint> point, List<String> retained)
     implements ClientCommand {
   public RetainMirrorSnapshots {
     retained = List.copyOf(retained);

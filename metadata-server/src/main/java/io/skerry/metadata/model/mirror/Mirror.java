@@ -1,5 +1,8 @@
 package io.skerry.metadata.model.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -49,14 +52,13 @@ public record Mirror(
     public static final Fence NONE = new Fence("", 0);
   }
 
-  /// A snapshot that is equal on both sides, and when the source took it.
-  public record RecoveryPoint(String snapshot, long sourceNanos) {}
+
 
   /// The snapshots that belong to the link.
   ///
   /// @param dirty whether a round or a failover has changed only part of the tree so far
   public record Snapshots(
-      List<String> names, Optional<RecoveryPoint> recoveryPoint, boolean dirty) {
+      List<String> names, Optional<MirrorRecoveryPoint> recoveryPoint, boolean dirty) {
     public static final Snapshots NONE = new Snapshots(List.of(), Optional.empty(), false);
 
     public Snapshots {
@@ -64,26 +66,12 @@ public record Mirror(
     }
   }
 
-  /// What the service reports. The paths and the error are not for ordinary users.
-  public record Report(
-      long lagMillis,
-      long backlogFiles,
-      long backlogBytes,
-      long conflicts,
-      long divergent,
-      List<String> divergentPaths,
-      String error) {
-    public static final Report EMPTY = new Report(0, 0, 0, 0, 0, List.of(), "");
 
-    public Report {
-      divergentPaths = List.copyOf(divergentPaths);
-    }
-  }
 
-  /// The last report.
+  /// The last report. Its paths and error are not for ordinary users.
   ///
   /// @param atMillis the leader's time of the report, or else of the link's creation
-  public record Status(Optional<Report> report, long atMillis) {}
+  public record Status(Optional<MirrorReport> report, long atMillis) {}
 
   public static RowKey<Mirror> key(int namespace, int slot) {
     return new KeyBytes(8).int32(namespace).int32(slot).key(Table.MIRROR);
@@ -102,8 +90,8 @@ public record Mirror(
     return config.role();
   }
 
-  public Report report() {
-    return status.report().orElse(Report.EMPTY);
+  public MirrorReport report() {
+    return status.report().orElse(MirrorReport.IN_SYNC);
   }
 
   public long reportAgeMillis(long nowMillis) {
@@ -114,12 +102,12 @@ public record Mirror(
   public long lagMillis(long nowMillis) {
     long age = reportAgeMillis(nowMillis);
     boolean current = status.report().isPresent() && age <= REPORT_PERIOD_MILLIS;
-    return report().lagMillis() + (current ? 0 : age);
+    return report().lag().toMillis() + (current ? 0 : age);
   }
 
   /// Returns whether a report is overdue. A scheduled service need not run between its rounds.
   public boolean isSilent(long nowMillis) {
-    return reportAgeMillis(nowMillis) - SILENCE_MILLIS > config.settings().intervalMillis();
+    return reportAgeMillis(nowMillis) - SILENCE_MILLIS > config.settings().interval().toMillis();
   }
 
   public Mirror withSlot(int changed) {

@@ -1,5 +1,8 @@
 package io.skerry.metadata.model.mirror;
 
+import java.time.Duration;
+import java.util.Optional;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -9,10 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /// The last report of a user's sync job. Times are from the leader's clock.
+///
+/// @param status without the age of the last success, which `lastSuccessMillis` replaces
 public record SyncJob(
     String user,
-    String id,
-    Status status,
+    SyncJobStatus status,
     long firstReportMillis,
     long lastReportMillis,
     OptionalLong lastSuccessMillis)
@@ -20,36 +24,23 @@ public record SyncJob(
   /// Allows for a slow pass or a late report when the interval is short.
   private static final long GRACE_MILLIS = 5 * 60_000;
 
-  /// What a job is doing. The names are persisted.
-  public enum State {
-    STARTING,
-    SYNCING,
-    IDLE,
-    OFFLINE,
-    ATTENTION,
-    FAILED,
-    PAUSED
-  }
 
-  /// The fields that the client supplies.
-  ///
-  /// @param intervalMillis the longest expected time between two reports of a success
-  public record Status(
-      String name,
-      String device,
-      String path,
-      State state,
-      long intervalMillis,
-      long pendingFiles,
-      long pendingBytes,
-      long errors,
-      long conflicts,
-      String message) {}
 
-  /// Returns whether the job has had no success for two intervals and a grace period.
+
+
+  public SyncJob {
+status = status.withSinceLastSuccess(Optional.empty()); }
+
+public String id() { return status.id(); }
+
+/// Returns the status with the age of the last success.
+public SyncJobStatus statusAt(long nowMillis) {
+return lastSuccessMillis.isEmpty() ? status : status.withSinceLastSuccess(Optional.of(Duration.ofMillis(Math.max(0, nowMillis - lastSuccessMillis.getAsLong())))); }
+
+/// Returns whether the job has had no success for two intervals and a grace period.
   public boolean isOverdue(long nowMillis) {
     long age = nowMillis - lastSuccessMillis.orElse(firstReportMillis);
-    return status.state() != State.PAUSED && (age - GRACE_MILLIS) / 2 >= status.intervalMillis();
+    return status.state() != SyncJobStatus.State.PAUSED && (age - GRACE_MILLIS) / 2 >= status.interval().toMillis();
   }
 
   public static RowRange<SyncJob> all() {
@@ -70,6 +61,6 @@ public record SyncJob(
 
   @Override
   public RowKey<SyncJob> key() {
-    return key(user, id);
+    return key(user, id());
   }
 }

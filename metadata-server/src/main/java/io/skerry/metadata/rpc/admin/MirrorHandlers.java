@@ -1,5 +1,8 @@
 package io.skerry.metadata.rpc.admin;
 
+import io.skerry.proto.wire.MirrorMessages;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.codec.MirrorRows;
@@ -13,7 +16,7 @@ import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -175,14 +178,14 @@ public final class MirrorHandlers implements BindableService {
             new CreateMirrorSnapshot(
                 mutations.nowNanos(), side.access(), request.getRetainedList()));
     Mirror link = calls.readApplied(side.replica(), side.access()::find);
-    return MirrorRows.message(CreateMirrorSnapshot.result(link, applied.outcome()));
+    return MirrorMessages.message(CreateMirrorSnapshot.result(link, applied.outcome()));
   }
 
   private MirrorInfo retain(RetainMirrorSnapshotsRequest request) {
     Side side = resolve(request.getLink());
-    Optional<Mirror.RecoveryPoint> point =
+    Optional<MirrorRecoveryPoint> point =
         request.hasRecoveryPoint()
-            ? Optional.of(MirrorRows.point(request.getRecoveryPoint()))
+            ? Optional.of(MirrorMessages.point(request.getRecoveryPoint()))
             : Optional.empty();
     return apply(
         side,
@@ -192,7 +195,7 @@ public final class MirrorHandlers implements BindableService {
 
   private MirrorInfo report(ReportMirrorRequest request) {
     Side side = resolve(request.getLink());
-    Mirror.Report report = MirrorRows.report(request.getReport());
+    MirrorReport report = MirrorMessages.report(request.getReport());
     return apply(side, new ReportMirror(mutations.nowMillis(), side.access(), report));
   }
 
@@ -245,7 +248,7 @@ public final class MirrorHandlers implements BindableService {
 
   private static MirrorConfig config(MirrorConfigInfo info) {
     try {
-      return MirrorRows.config(info);
+      return MirrorMessages.config(info);
     } catch (IllegalArgumentException e) {
       throw RpcException.invalid("unknown mirror role, freeze reason or request");
     }
@@ -275,13 +278,13 @@ public final class MirrorHandlers implements BindableService {
             .setLinkId(link.id())
             .setName(link.name())
             .setRevision(link.revision())
-            .setConfig(MirrorRows.message(link.config()))
+            .setConfig(MirrorMessages.message(link.config()))
             .setPromoted(link.promotion().promoted())
             .setHeld(link.fence().equals(fence))
             .setReport(
-                MirrorRows.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
+                MirrorMessages.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
             .setSilent(link.isSilent(now));
-    link.snapshots().recoveryPoint().ifPresent(it -> info.setRecoveryPoint(MirrorRows.message(it)));
+    link.snapshots().recoveryPoint().ifPresent(it -> info.setRecoveryPoint(MirrorMessages.message(it)));
     link.status().report().ifPresent(_ -> info.setReportAgeMillis(link.reportAgeMillis(now)));
     return info.build();
   }

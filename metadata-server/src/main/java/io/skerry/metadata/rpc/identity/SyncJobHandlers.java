@@ -1,5 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
+import io.skerry.proto.wire.SyncJobMessages;
+import io.skerry.proto.types.SyncJobStatus;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RemoveSyncJob;
@@ -67,26 +69,10 @@ public final class SyncJobHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
     }
-    SyncJob.Status status =
-        new SyncJob.Status(
-            report.getName(),
-            report.getDevice(),
-            report.getPath(),
-            state(report.getState()),
-            report.getIntervalMillis(),
-            report.getPendingFiles(),
-            report.getPendingBytes(),
-            report.getErrors(),
-            report.getConflicts(),
-            report.getMessage());
-    OptionalLong age =
-        report.hasSuccessAgeMillis()
-            ? OptionalLong.of(report.getSuccessAgeMillis())
-            : OptionalLong.empty();
     mutations.submitWithoutSession(
         root,
         caller,
-        new ReportSyncJob(mutations.nowMillis(), user, report.getJobId(), status, age));
+        new ReportSyncJob(mutations.nowMillis(), user, status(report)));
     return ReportSyncJobReply.getDefaultInstance();
   }
 
@@ -133,33 +119,18 @@ public final class SyncJobHandlers implements BindableService {
     return caller;
   }
 
-  private static SyncJob.State state(String name) {
+  private static SyncJobStatus status(SyncJobReport report) {
     try {
-      return SyncJob.State.valueOf(name);
+      return SyncJobMessages.status(report);
     } catch (IllegalArgumentException e) {
       throw RpcException.invalid("unknown sync job state");
     }
   }
 
   private static SyncJobInfo info(SyncJob job, long now) {
-    SyncJob.Status status = job.status();
-    SyncJobReport.Builder report =
-        SyncJobReport.newBuilder()
-            .setJobId(job.id())
-            .setName(status.name())
-            .setDevice(status.device())
-            .setPath(status.path())
-            .setState(status.state().name())
-            .setIntervalMillis(status.intervalMillis())
-            .setPendingFiles(status.pendingFiles())
-            .setPendingBytes(status.pendingBytes())
-            .setErrors(status.errors())
-            .setConflicts(status.conflicts())
-            .setMessage(status.message());
-    job.lastSuccessMillis().ifPresent(at -> report.setSuccessAgeMillis(Math.max(0, now - at)));
     return SyncJobInfo.newBuilder()
         .setUser(job.user())
-        .setReport(report)
+        .setReport(SyncJobMessages.message(job.statusAt(now)))
         .setReportAgeMillis(Math.max(0, now - job.lastReportMillis()))
         .setOverdue(job.isOverdue(now))
         .build();

@@ -1,5 +1,6 @@
 package io.skerry.metadata.command.identity;
 
+import io.skerry.proto.types.SyncJobStatus;
 import static io.skerry.metadata.command.MetadataFixture.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -269,8 +270,9 @@ class RootCommandsTest {
 
   private static ReportSyncJob report(
       long now, String user, String id, String name, OptionalLong age) {
-    var status = new SyncJob.Status(name, "pc", "/p", SyncJob.State.IDLE, 60_000, 0, 0, 0, 0, "");
-    return new ReportSyncJob(now, user, id, status, age);
+    Optional<Duration> since = age.stream().mapToObj(Duration::ofMillis).findAny();
+var status = new SyncJobStatus(id, name, "pc", "/p", SyncJobStatus.State.IDLE, since, Duration.ofMinutes(1), 0, 0, 0, 0, "");
+    return new ReportSyncJob(now, user, status);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.mirror;
 
+import java.time.Instant;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.command.MetadataFixture.ADMIN;
 import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
@@ -33,10 +36,10 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorConfig;
-import io.skerry.metadata.model.mirror.MirrorConfig.FreezeReason;
-import io.skerry.metadata.model.mirror.MirrorConfig.Request;
-import io.skerry.metadata.model.mirror.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -77,9 +80,9 @@ class MirrorCommandsTest {
         role,
         Optional.of(FreezeReason.SWITCHOVER).filter(_ -> role == Role.FROZEN),
         epoch,
-        new MirrorConfig.Remote("c", "far", "host:1"),
+        new MirrorConfig.Peer("c", "far", "host:1"),
         principal,
-        new MirrorConfig.Settings(1, false, 0, 0, Map.of()),
+        new MirrorConfig.Settings(1, false, Duration.ZERO, 0, Map.of()),
         request);
   }
 
@@ -143,7 +146,7 @@ class MirrorCommandsTest {
   private void endRound(String snapshot) {
     fixture.runOk(
         new RetainMirrorSnapshots(
-            0, SERVICE, Optional.of(new Mirror.RecoveryPoint(snapshot, 0)), List.of()));
+            0, SERVICE, Optional.of(new MirrorRecoveryPoint(snapshot, Instant.EPOCH)), List.of()));
   }
 
   private List<String> snapshots() {
@@ -355,14 +358,14 @@ class MirrorCommandsTest {
   void lagGrowsWithoutReportsAndHealthNamesNoPaths() {
     start(SERVICE, Role.PRIMARY);
     fixture.runOk(
-        new ReportMirror(10_000, SERVICE, new Mirror.Report(2_000, 0, 0, 1, 0, List.of(), "")));
+        new ReportMirror(10_000, SERVICE, new MirrorReport(Duration.ofSeconds(2), 0, 0, 1, 0, List.of(), "")));
     assertEquals(2_000, healthAt(11_000).sum(it -> (double) it.lagMillis(11_000)));
     assertEquals(List.of(), healthAt(11_000).problems());
     assertEquals(102_000, healthAt(110_000).sum(it -> (double) it.lagMillis(110_000)));
     assertEquals(List.of(ProblemCode.MIRROR_SERVICE_SILENT), problemCodesAt(110_000));
     fixture.runOk(
         new ReportMirror(
-            0, SERVICE, new Mirror.Report(0, 0, 0, 0, 1, List.of("secret"), "secret\n")));
+            0, SERVICE, new MirrorReport(Duration.ZERO, 0, 0, 0, 1, List.of("secret"), "secret\n")));
     assertEquals("secret?", link(SERVICE).report().error());
     assertEquals(
         List.of(ProblemCode.MIRROR_ERROR, ProblemCode.MIRROR_DIVERGENT), problemCodesAt(0));

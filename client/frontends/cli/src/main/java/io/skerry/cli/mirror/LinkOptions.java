@@ -1,5 +1,6 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.MirrorLink;
@@ -40,7 +41,7 @@ final class LinkOptions {
   /// Returns `settings` with the given options.
   ///
   /// @throws CommandException if an option is invalid
-  MirrorLink.Settings apply(MirrorLink.Settings settings, boolean twoWay) {
+  MirrorConfig.Settings apply(MirrorConfig.Settings settings, boolean twoWay) {
     Map<String, String> options = settings.options();
     if (!conflicts.isEmpty()) {
       if (!twoWay) {
@@ -52,7 +53,7 @@ final class LinkOptions {
         throw CommandException.usage(String.valueOf(e.getMessage()));
       }
     }
-    return new MirrorLink.Settings(
+    return new MirrorConfig.Settings(
         settings.version(),
         settings.paused(),
         every

@@ -1,10 +1,11 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,14 +22,14 @@ final class LinkText {
   }
 
   static String peer(MirrorLink link) {
-    MirrorLink.Peer peer = link.peer();
+    MirrorConfig.Peer peer = link.peer();
     return "/"
         + peer.namespace()
         + " at "
         + (peer.address().isEmpty() ? peer.clusterId() : peer.address());
   }
 
-  static String schedule(MirrorLink.Settings settings) {
+  static String schedule(MirrorConfig.Settings settings) {
     long limit = settings.bytesPerSecond();
     return (settings.interval().isZero()
             ? "continuous"
@@ -57,7 +58,7 @@ final class LinkText {
 
   static Map<String, Object> json(MirrorLink link) {
     MirrorReport report = link.status().report();
-    MirrorLink.Peer peer = link.peer();
+    MirrorConfig.Peer peer = link.peer();
     return Json.object(
         "name", link.name(),
         "id", link.id(),
@@ -92,7 +93,7 @@ final class LinkText {
         "request", link.request().map(LinkText::json));
   }
 
-  private static Map<String, Object> json(MirrorLink.Request request) {
+  private static Map<String, Object> json(MirrorConfig.Request request) {
     return Json.object(
         "kind", FolderOptions.label(request.kind()),
         "state", FolderOptions.label(request.state()),

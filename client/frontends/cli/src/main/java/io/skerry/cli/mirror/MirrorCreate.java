@@ -1,5 +1,6 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -84,10 +85,10 @@ final class MirrorCreate extends Subcommand {
       throw CommandException.usage("--pull and --two-way cannot be combined");
     }
     MirrorPairing.Mode oneWay = pull ? MirrorPairing.Mode.PULL : MirrorPairing.Mode.PUSH;
-    Optional<MirrorLink.Settings> settings =
+    Optional<MirrorConfig.Settings> settings =
         options.isEmpty()
             ? Optional.empty()
-            : Optional.of(options.apply(MirrorLink.Settings.DEFAULT, twoWay));
+            : Optional.of(options.apply(MirrorConfig.Settings.DEFAULT, twoWay));
     var request =
         new MirrorPairing.Request(
             Namespaces.name(operand),

@@ -1,5 +1,6 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
@@ -24,9 +25,9 @@ final class MirrorSet extends LinkSubcommand {
     if (options.isEmpty()) {
       throw CommandException.usage("specify --every, --bwlimit or --conflict");
     }
-    MirrorLink.Settings settings =
+    MirrorConfig.Settings settings =
         operations(admin, link)
-            .configure(old -> options.apply(old, link.role() == MirrorLink.Role.PEER));
+            .configure(old -> options.apply(old, link.role() == MirrorConfig.Role.PEER));
     return done("changed " + link.name() + ": " + LinkText.schedule(settings));
   }
 }

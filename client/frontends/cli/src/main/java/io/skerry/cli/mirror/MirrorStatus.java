@@ -1,11 +1,12 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class MirrorStatus extends Subcommand {
     field("lag", LinkText.duration(report.lag()));
     field(
         "backlog", report.backlogFiles() + " files, " + Quantity.formatSize(report.backlogBytes()));
-    if (link.role() != MirrorLink.Role.PEER) {
+    if (link.role() != MirrorConfig.Role.PEER) {
       field(
           "recovery point",
           LinkText.recoveryPoint(link)
@@ -84,13 +85,13 @@ final class MirrorStatus extends Subcommand {
   }
 
   private static String nextStep(MirrorLink link) {
-    if (link.role() == MirrorLink.Role.PROMOTING) {
+    if (link.role() == MirrorConfig.Role.PROMOTING) {
       return "finish the failover: skerry mirror failover " + link.name();
     }
     if (link.settings().paused()) {
       return "skerry mirror resume " + link.name();
     }
-    if (link.freezeReason().equals(Optional.of(MirrorLink.FreezeReason.SUPERSEDED))) {
+    if (link.freezeReason().equals(Optional.of(MirrorConfig.FreezeReason.SUPERSEDED))) {
       return "at the other cluster: skerry mirror failback " + link.name();
     }
     boolean absent = link.status().silent() || link.status().sinceReport().isEmpty();

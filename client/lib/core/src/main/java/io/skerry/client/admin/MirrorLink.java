@@ -1,5 +1,14 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Peer;
+import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.Labeled;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -9,10 +18,6 @@ import java.util.Optional;
 ///
 /// @param id the same on both sides
 /// @param revision increases with every [Mirrors#update]
-/// @param freezeReason present exactly if the role is FROZEN
-/// @param epoch increases whenever another side becomes the PRIMARY
-/// @param principal the mirror service's principal in this cluster
-/// @param request the most recent request, pending or finished
 /// @param promoted whether a failover made this side the PRIMARY and it has not been a REPLICA
 ///   since
 /// @param held whether the client that read this record holds the fence
@@ -22,100 +27,30 @@ public record MirrorLink(
     String id,
     String name,
     long revision,
-    Role role,
-    Optional<FreezeReason> freezeReason,
-    long epoch,
-    Peer peer,
-    String principal,
-    Settings settings,
-    Optional<Request> request,
+    MirrorConfig config,
     boolean promoted,
     boolean held,
-    Optional<RecoveryPoint> recoveryPoint,
+    Optional<MirrorRecoveryPoint> recoveryPoint,
     Status status) {
-  /// Determines who may change the namespace's files. Others get READ_ONLY.
-  public enum Role {
-    /// The writable side of a one-way link.
-    PRIMARY,
-    /// A side of a two-way link; writable.
-    PEER,
-    /// Only the service that holds the fence writes.
-    REPLICA,
-    /// Nobody writes.
-    FROZEN,
-    /// Only the administrator who runs the failover writes.
-    PROMOTING
-  }
+  /// A summary of a link's condition. The first constant that applies is used.
+  public enum State implements Labeled {
+    PAUSED,
+    /// The service has never reported.
+    NOT_STARTED,
+    /// A report is overdue.
+    SILENT,
+    /// The last round failed.
+    FAILING,
+    /// Some paths differ although they should not.
+    DIVERGENT,
+    BEHIND,
+    IN_SYNC;
 
-  /// Why a side is FROZEN.
-  public enum FreezeReason {
-    SWITCHOVER,
-    /// The other side is the PRIMARY of a later epoch.
-    SUPERSEDED,
-    /// The cluster was restored from a backup in which this side was not a REPLICA.
-    RESTORED,
-    /// The cluster was restored from a backup in which this side was a REPLICA or PROMOTING.
-    RESTORED_REPLICA
-  }
-
-  /// The other side.
-  ///
-  /// @param address a server of that cluster, to tell users where to write; may be empty
-  public record Peer(String clusterId, String namespace, String address) {}
-
-  /// The settings of a link.
-  ///
-  /// @param version the side with the higher version has the newer settings
-  /// @param interval time between rounds; zero for continuous mirroring
-  /// @param bytesPerSecond bandwidth limit; 0 for none
-  /// @param options further settings that only the service interprets, such as conflict rules; at
-  ///   most 16,384 characters in total
-  public record Settings(
-      long version,
-      boolean paused,
-      Duration interval,
-      long bytesPerSecond,
-      Map<String, String> options) {
-    /// Continuous mirroring without a bandwidth limit.
-    public static final Settings DEFAULT = new Settings(1, false, Duration.ZERO, 0, Map.of());
-
-    public Settings {
-      options = Map.copyOf(options);
-    }
-
-    /// Returns the next version of these settings, paused or resumed.
-    public Settings withPaused(boolean changed) {
-      return new Settings(version + 1, changed, interval, bytesPerSecond, options);
+    @Override
+    public String toString() {
+      return label();
     }
   }
-
-  /// An operation that the service is asked to execute.
-  ///
-  /// @param id chosen by the requester, to recognize the result; of the same form as a link's ID
-  /// @param result the arguments while pending, then the outcome or the error; at most 16,384
-  ///   characters
-  public record Request(String id, Kind kind, State state, String result) {
-    /// The requested operation.
-    public enum Kind {
-      SWITCHOVER,
-      FAILBACK,
-      VERIFY,
-      /// Carries out or undoes a mass deletion that a two-way link is holding back.
-      CONFIRM
-    }
-
-    /// Whether and how the operation has ended.
-    public enum State {
-      PENDING,
-      SUCCEEDED,
-      FAILED
-    }
-  }
-
-  /// A snapshot that belongs to the link.
-  ///
-  /// @param sourceTime when the source took it
-  public record RecoveryPoint(String snapshot, Instant sourceTime) {}
 
   /// The last report, as evaluated by the cluster.
   ///
@@ -125,94 +60,93 @@ public record MirrorLink(
   /// @param silent whether a report is overdue
   public record Status(MirrorReport report, Optional<Duration> sinceReport, boolean silent) {}
 
-  /// Returns the first that applies of `paused`, `not-started`, `silent`, `failing`, `divergent`,
-  /// `behind` and `in-sync`.
-  public String state() {
+  /// Summarizes the settings and the last report.
+  public State state() {
     MirrorReport report = status.report();
-    if (settings.paused()) {
-      return "paused";
+    if (settings().paused()) {
+      return State.PAUSED;
     }
     if (status.sinceReport().isEmpty()) {
-      return "not-started";
+      return State.NOT_STARTED;
     }
     if (status.silent()) {
-      return "silent";
+      return State.SILENT;
     }
     if (!report.error().isEmpty()) {
-      return "failing";
+      return State.FAILING;
     }
     if (report.divergent() > 0) {
-      return "divergent";
+      return State.DIVERGENT;
     }
-    return report.lag().isZero() && report.backlogFiles() == 0 ? "in-sync" : "behind";
+    return report.lag().isZero() && report.backlogFiles() == 0 ? State.IN_SYNC : State.BEHIND;
   }
 
-  /// Returns a copy with a role other than FROZEN.
+  /// See [MirrorConfig#role].
+  public Role role() {
+    return config.role();
+  }
+
+  /// See [MirrorConfig#freezeReason].
+  public Optional<FreezeReason> freezeReason() {
+    return config.freezeReason();
+  }
+
+  /// See [MirrorConfig#epoch].
+  public long epoch() {
+    return config.epoch();
+  }
+
+  /// See [MirrorConfig#peer].
+  public Peer peer() {
+    return config.peer();
+  }
+
+  /// See [MirrorConfig#principal].
+  public String principal() {
+    return config.principal();
+  }
+
+  /// See [MirrorConfig#settings].
+  public Settings settings() {
+    return config.settings();
+  }
+
+  /// See [MirrorConfig#request].
+  public Optional<Request> request() {
+    return config.request();
+  }
+
+  /// See [MirrorConfig#withRole].
   public MirrorLink withRole(Role changed, long changedEpoch) {
-    return copy(changed, Optional.empty(), changedEpoch, peer);
+    return with(config.withRole(changed, changedEpoch));
   }
 
-  /// Returns a FROZEN copy.
+  /// See [MirrorConfig#withFrozen].
   public MirrorLink withFrozen(FreezeReason reason) {
-    return copy(Role.FROZEN, Optional.of(reason), epoch, peer);
+    return with(config.withFrozen(reason));
   }
 
-  /// Returns a copy with another description of the other side.
+  /// See [MirrorConfig#withPeer].
   public MirrorLink withPeer(Peer changed) {
-    return copy(role, freezeReason, epoch, changed);
+    return with(config.withPeer(changed));
   }
 
-  /// Returns a copy with another principal.
+  /// See [MirrorConfig#withPrincipal].
   public MirrorLink withPrincipal(String changed) {
-    return copy(changed, settings, request);
+    return with(config.withPrincipal(changed));
   }
 
-  /// Returns a copy with other settings.
+  /// See [MirrorConfig#withSettings].
   public MirrorLink withSettings(Settings changed) {
-    return copy(principal, changed, request);
+    return with(config.withSettings(changed));
   }
 
-  /// Returns a copy with a new or finished request.
+  /// See [MirrorConfig#withRequest].
   public MirrorLink withRequest(Request changed) {
-    return copy(principal, settings, Optional.of(changed));
+    return with(config.withRequest(changed));
   }
 
-  private MirrorLink copy(
-      Role newRole, Optional<FreezeReason> reason, long newEpoch, Peer newPeer) {
-    return new MirrorLink(
-        namespace,
-        id,
-        name,
-        revision,
-        newRole,
-        reason,
-        newEpoch,
-        newPeer,
-        principal,
-        settings,
-        request,
-        promoted,
-        held,
-        recoveryPoint,
-        status);
-  }
-
-  private MirrorLink copy(String newPrincipal, Settings newSettings, Optional<Request> newRequest) {
-    return new MirrorLink(
-        namespace,
-        id,
-        name,
-        revision,
-        role,
-        freezeReason,
-        epoch,
-        peer,
-        newPrincipal,
-        newSettings,
-        newRequest,
-        promoted,
-        held,
-        recoveryPoint,
-        status);
+  private MirrorLink with(MirrorConfig changed) {
+    return new MirrorLink(namespace, id, name, revision, changed, promoted, held, recoveryPoint, status);
   }
 }

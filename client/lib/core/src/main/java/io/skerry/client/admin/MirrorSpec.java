@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.MirrorConfig;
 /// Describes one side of a new mirror link. Immutable.
 ///
 /// @param id the same on both sides: 1 to 64 ASCII letters, digits, dots, hyphens or underscores
@@ -13,9 +14,9 @@ public record MirrorSpec(
     String namespace,
     String id,
     String name,
-    MirrorLink.Role role,
-    MirrorLink.Peer peer,
+    MirrorConfig.Role role,
+    MirrorConfig.Peer peer,
     String principal,
-    MirrorLink.Settings settings,
+    MirrorConfig.Settings settings,
     boolean leaf,
     boolean allowLeavingSites) {}

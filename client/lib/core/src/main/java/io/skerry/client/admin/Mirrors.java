@@ -1,5 +1,7 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +54,7 @@ public interface Mirrors {
   ///
   /// @return the generated name and the time of the snapshot
   /// @throws SkerryException QUOTA_EXCEEDED if the link would have more than 8 snapshots
-  MirrorLink.RecoveryPoint createSnapshot(String namespace, String id, Set<String> retained)
+  MirrorRecoveryPoint createSnapshot(String namespace, String id, Set<String> retained)
       throws SkerryException;
 
   /// Deletes the link's snapshots other than `retained` and this side's recovery point. Needs the
@@ -64,7 +66,7 @@ public interface Mirrors {
   /// snapshots that are due. In any other role, the snapshot must exist. Idempotent; does not
   /// change the revision. Needs the fence.
   MirrorLink commitRecoveryPoint(
-      String namespace, String id, MirrorLink.RecoveryPoint point, Set<String> retained)
+      String namespace, String id, MirrorRecoveryPoint point, Set<String> retained)
       throws SkerryException;
 
   /// Replaces the status report without changing the revision. Report at least every 15 seconds;

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
@@ -21,7 +22,7 @@ import java.util.Map;
 /// @param historyBytes data that only snapshots and file versions use; set only in listings
 /// @param historyRows metadata rows kept for snapshots and file versions; set only in listings
 /// @param asyncSiteStatus the backlog of each asynchronous site; set only in listings
-/// @param mirrorRoles the lower-case [MirrorLink.Role] by link name; set only in listings
+/// @param mirrorRoles the role in each mirror link, by its name; set only in listings
 public record NamespaceStatus(
     int id,
     String name,
@@ -38,7 +39,7 @@ public record NamespaceStatus(
     long historyBytes,
     long historyRows,
     List<AsyncSiteStatus> asyncSiteStatus,
-    Map<String, String> mirrorRoles) {
+    Map<String, MirrorConfig.Role> mirrorRoles) {
   /// Returns the value of a setting, as in `get(NamespaceSetting.REPLICAS)`.
   public <T> T get(NamespaceSetting<T> setting) {
     return settings.get(setting);

@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.SyncJobStatus;
 import java.time.Duration;
 
 /// A sync job as the cluster knows it. Ages are measured with the cluster's clock. Immutable.

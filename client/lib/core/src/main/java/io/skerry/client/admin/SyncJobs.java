@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
 import java.util.List;
 

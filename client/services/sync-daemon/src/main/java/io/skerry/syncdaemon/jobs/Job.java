@@ -1,6 +1,6 @@
 package io.skerry.syncdaemon.jobs;
 
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;
 import java.nio.file.Path;

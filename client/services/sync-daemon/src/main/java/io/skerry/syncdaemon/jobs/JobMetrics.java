@@ -1,6 +1,6 @@
 package io.skerry.syncdaemon.jobs;
 
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.sync.SyncStatus;

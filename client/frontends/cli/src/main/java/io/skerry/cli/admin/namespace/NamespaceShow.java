@@ -41,7 +41,7 @@ public final class NamespaceShow extends AdminCommand {
     printLine("owner:          " + found.owner() + ':' + found.group());
     printLine("mode:           " + NamespaceList.octal(found));
     printLine("roles:          " + NamespaceGrant.formatRoles(found));
-    found.mirrorRoles().forEach((link, role) -> printLine("mirror:         " + link + ", " + role));
+    found.mirrorRoles().forEach((link, role) -> printLine("mirror:         " + link + ", " + role.label()));
     printLine("block size:     " + Quantity.formatBytes(found.blockBytes()));
     printLine("chunk size:     " + Quantity.formatBytes(found.chunkBytes()));
     printLine(

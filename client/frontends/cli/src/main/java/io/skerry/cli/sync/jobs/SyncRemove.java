@@ -5,7 +5,7 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.syncdaemon.jobs.Job;

@@ -8,7 +8,7 @@ import io.skerry.cli.shell.Table;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
 import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.skerry.client.internal.admin;
 
+import io.skerry.proto.types.Labeled;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.ClusterDescription.MetadataGroup;
@@ -147,7 +149,12 @@ final class ClusterMapper {
         namespace.getHistoryBytes(),
         namespace.getHistoryRows(),
         namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
-        Collections.unmodifiableMap(new TreeMap<>(namespace.getMirrorRolesMap())));
+        mirrorRoles(namespace)); }
+
+  private static Map<String, MirrorConfig.Role> mirrorRoles(NamespaceInfo namespace) {
+    Map<String, MirrorConfig.Role> roles = new TreeMap<>();
+    namespace.getMirrorRolesMap().forEach((link, label) -> Labeled.parse(MirrorConfig.Role.class, label).ifPresent(role -> roles.put(link, role)));
+    return Collections.unmodifiableMap(roles);
   }
 
   private static AsyncSiteStatus asyncSite(AsyncSiteInfo site) {

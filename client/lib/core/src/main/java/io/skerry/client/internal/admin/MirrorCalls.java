@@ -1,10 +1,12 @@
 package io.skerry.client.internal.admin;
 
+import io.skerry.proto.wire.MirrorMessages;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorIdentity;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorReport;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
@@ -90,7 +92,7 @@ final class MirrorCalls implements Mirrors {
     var request =
         UpdateMirrorRequest.newBuilder()
             .setRevision(changed.revision())
-            .setConfig(MirrorMapper.config(changed));
+            .setConfig(MirrorMessages.message(changed.config()));
     return MirrorMapper.link(
         mutate(
             changed.namespace(),
@@ -106,10 +108,10 @@ final class MirrorCalls implements Mirrors {
   }
 
   @Override
-  public MirrorLink.RecoveryPoint createSnapshot(String namespace, String id, Set<String> retained)
+  public MirrorRecoveryPoint createSnapshot(String namespace, String id, Set<String> retained)
       throws SkerryException {
     var request = MirrorSnapshotRequest.newBuilder().addAllRetained(retained);
-    return MirrorMapper.point(
+    return MirrorMessages.point(
         mutate(
             namespace,
             id,
@@ -125,7 +127,7 @@ final class MirrorCalls implements Mirrors {
 
   @Override
   public MirrorLink commitRecoveryPoint(
-      String namespace, String id, MirrorLink.RecoveryPoint point, Set<String> retained)
+      String namespace, String id, MirrorRecoveryPoint point, Set<String> retained)
       throws SkerryException {
     var request = RetainMirrorSnapshotsRequest.newBuilder().addAllRetained(retained);
     request
@@ -150,7 +152,7 @@ final class MirrorCalls implements Mirrors {
   @Override
   public MirrorLink report(String namespace, String id, MirrorReport report)
       throws SkerryException {
-    var request = ReportMirrorRequest.newBuilder().setReport(MirrorMapper.report(report));
+    var request = ReportMirrorRequest.newBuilder().setReport(MirrorMessages.message(report));
     return MirrorMapper.link(
         mutate(
             namespace,

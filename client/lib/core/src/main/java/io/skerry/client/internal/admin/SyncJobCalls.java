@@ -1,7 +1,8 @@
 package io.skerry.client.internal.admin;
 
+import io.skerry.proto.wire.SyncJobMessages;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
@@ -28,25 +29,9 @@ final class SyncJobCalls implements SyncJobs {
 
   @Override
   public void report(SyncJobStatus status) throws SkerryException {
-    SyncJobReport.Builder report =
-        SyncJobReport.newBuilder()
-            .setJobId(status.id())
-            .setName(status.name())
-            .setDevice(status.device())
-            .setPath(status.path())
-            .setState(status.state().name())
-            .setIntervalMillis(TimeUnit.MILLISECONDS.convert(status.interval()))
-            .setPendingFiles(status.pendingFiles())
-            .setPendingBytes(status.pendingBytes())
-            .setErrors(status.errors())
-            .setConflicts(status.conflicts())
-            .setMessage(status.message());
-    status
-        .sinceLastSuccess()
-        .ifPresent(age -> report.setSuccessAgeMillis(TimeUnit.MILLISECONDS.convert(age)));
     calls.queryCluster(
         SyncJobServiceGrpc.getReportSyncJobMethod(),
-        ReportSyncJobRequest.newBuilder().setReport(report).build());
+        ReportSyncJobRequest.newBuilder().setReport(SyncJobMessages.message(status)).build());
   }
 
   @Override
@@ -60,7 +45,7 @@ final class SyncJobCalls implements SyncJobs {
         jobs.add(
             new ReportedSyncJob(
                 job.getUser(),
-                status(job.getReport()),
+                SyncJobMessages.status(job.getReport()),
                 Duration.ofMillis(job.getReportAgeMillis()),
                 job.getOverdue()));
         request.setAfterUser(job.getUser()).setAfterJobId(job.getReport().getJobId());
@@ -75,21 +60,4 @@ final class SyncJobCalls implements SyncJobs {
     calls.administer(SyncJobServiceGrpc.getRemoveSyncJobMethod(), it -> request.setId(it).build());
   }
 
-  private static SyncJobStatus status(SyncJobReport report) {
-    return new SyncJobStatus(
-        report.getJobId(),
-        report.getName(),
-        report.getDevice(),
-        report.getPath(),
-        SyncJobStatus.State.valueOf(report.getState()),
-        report.hasSuccessAgeMillis()
-            ? Optional.of(Duration.ofMillis(report.getSuccessAgeMillis()))
-            : Optional.empty(),
-        Duration.ofMillis(report.getIntervalMillis()),
-        report.getPendingFiles(),
-        report.getPendingBytes(),
-        report.getErrors(),
-        report.getConflicts(),
-        report.getMessage());
-  }
 }

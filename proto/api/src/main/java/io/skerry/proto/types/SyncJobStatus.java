@@ -1,4 +1,4 @@
-package io.skerry.client.admin;
+package io.skerry.proto.types;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public record SyncJobStatus(
     String message) {
   private static final int PRINTABLE_LENGTH = 255;
 
-  /// What a job is doing.
+  /// What a job is doing. The names are persisted.
   public enum State {
     STARTING,
     SYNCING,
@@ -47,7 +47,11 @@ public record SyncJobStatus(
     PAUSED
   }
 
-  /// Replaces control characters with `?` and shortens text to 255 characters, which makes it valid
+  /// Returns a copy with another age of the last success.
+public SyncJobStatus withSinceLastSuccess(Optional<Duration> age) {
+return new SyncJobStatus(id, name, device, path, state, age, interval, pendingFiles, pendingBytes, errors, conflicts, message); }
+
+/// Replaces control characters with `?` and shortens text to 255 characters, which makes it valid
   /// as a name, device, path or message.
   public static String printable(String text) {
     String line = text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u2069]", "?");

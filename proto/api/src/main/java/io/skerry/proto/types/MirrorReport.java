@@ -1,4 +1,4 @@
-package io.skerry.client.admin;
+package io.skerry.proto.types;
 
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,10 @@ public record MirrorReport(
     long divergent,
     List<String> divergentPaths,
     String error) {
-  /// The report of a link that is up to date.
+  /// The number of `divergentPaths` that the cluster keeps.
+public static final int MAX_PATHS = 20;
+
+/// The report of a link that is up to date.
   public static final MirrorReport IN_SYNC =
       new MirrorReport(Duration.ZERO, 0, 0, 0, 0, List.of(), "");
 
