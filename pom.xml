@@ -56,7 +56,7 @@
          themselves. Nothing can depend on a new module until it is added to its layer. -->
     <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon</layer.proto>
     <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
-    <layer.lib>io.skerry:skerry-client,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
+    <layer.lib>io.skerry:skerry-client,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
     <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-console</layer.services>
     <layer.dev>io.skerry:skerry-localcluster</layer.dev>
     <layer.frontends>io.skerry:skerry-cli,io.skerry:skerry-fuse,io.skerry:skerry-client-hadoop</layer.frontends>
@@ -192,6 +192,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-json</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -19,6 +19,7 @@
 
   <modules>
     <module>lib/core</module>
+    <module>lib/json</module>
     <module>lib/transfer</module>
     <module>lib/sync</module>
     <module>lib/provision</module>

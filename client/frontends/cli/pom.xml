@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-transfer</artifactId>
     </dependency>
     <dependency>

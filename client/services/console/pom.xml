@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-transfer</artifactId>
     </dependency>
     <dependency>

@@ -273,7 +273,7 @@ def pair(namespace, *options):
 
 def recovery_time(status):
     point = status["recoveryPoint"]
-    return datetime.fromisoformat(point["time"]).timestamp() if point else 0
+    return datetime.fromisoformat(point["sourceTime"]).timestamp() if point else 0
 
 
 def await_recovery_point(root):
@@ -350,7 +350,7 @@ def fail_back(writer, at_a, last):
     with writer.running():
         a.server.start("is ready")
         service.start()
-        wait_for("the old primary to freeze", lambda: a.mirror("status", "one")[0]["role"] == "frozen", 1)
+        wait_for("the old primary to freeze", lambda: a.mirror("status", "one")[0]["config"]["role"] == "frozen", 1)
         require(not is_writable(at_a), "the old primary is still writable")
     b.mirror("failback", "one")
     found = contents(at_a / writer.directory)
@@ -385,7 +385,7 @@ def await_convergence(at_a, at_b):
         with contextlib.suppress(OSError):  # the service is changing the trees
             if read_tree(at_a) == read_tree(at_b):
                 return
-        if "mass deletion" in (a.mirror("status", "two")[0]["error"] or ""):  # with few --files
+        if "mass deletion" in a.mirror("status", "two")[0]["status"]["report"]["error"]:  # with few --files
             print("confirming deletions: " + a.mirror("confirm", "two")["message"])
         time.sleep(2)
     require_equal(read_tree(at_a), read_tree(at_b), "no convergence")

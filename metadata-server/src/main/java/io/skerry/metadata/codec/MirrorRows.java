@@ -1,15 +1,10 @@
 package io.skerry.metadata.codec;
 
-import io.skerry.proto.wire.MirrorMessages;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.mirror.MirrorConfigInfo;
-import io.skerry.proto.mirror.MirrorReportInfo;
-import io.skerry.proto.mirror.MirrorRequestInfo;
-import io.skerry.proto.mirror.RecoveryPointInfo;
 import io.skerry.proto.stored.MirrorRow;
+import io.skerry.proto.wire.MirrorMessages;
 import java.util.Optional;
 
 /// Converts mirror links to and from rows.
@@ -49,11 +44,12 @@ final class MirrorRows {
         new Mirror.Fence(r.getFencePrincipal(), r.getFenceToken()),
         new Mirror.Snapshots(
             r.getSnapshotsList(),
-            r.hasRecoveryPoint() ? Optional.of(MirrorMessages.point(r.getRecoveryPoint())) : Optional.empty(),
+            r.hasRecoveryPoint()
+                ? Optional.of(MirrorMessages.point(r.getRecoveryPoint()))
+                : Optional.empty(),
             r.getDirty()),
         new Mirror.Status(
             r.hasReport() ? Optional.of(MirrorMessages.report(r.getReport())) : Optional.empty(),
             r.getReportMillis()));
   }
-
 }

@@ -1,12 +1,12 @@
 package io.skerry.metadata.codec;
 
-import java.time.Duration;
-import java.util.Optional;
-import io.skerry.proto.types.SyncJobStatus;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.proto.stored.SyncJobRow;
+import io.skerry.proto.types.SyncJobStatus;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Converts sync job rows to and from protobuf.
@@ -38,12 +38,14 @@ final class SyncJobRows {
   static Row job(SyncJobRow r) {
     return new SyncJob(
         r.getUser(),
-        new SyncJobStatus(r.getId(), 
+        new SyncJobStatus(
+            r.getId(),
             r.getName(),
             r.getDevice(),
             r.getPath(),
             SyncJobStatus.State.valueOf(r.getState()),
-            Optional.empty(), Duration.ofMillis(r.getIntervalMillis()),
+            Optional.empty(),
+            Duration.ofMillis(r.getIntervalMillis()),
             r.getPendingFiles(),
             r.getPendingBytes(),
             r.getErrors(),

@@ -1,18 +1,17 @@
 package io.skerry.metadata.health;
 
-import java.time.temporal.ChronoUnit;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
-import java.time.Instant;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorReport;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +70,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     String point =
         link.snapshots()
             .recoveryPoint()
-            .map(
-                it -> ", recovery point " + it.sourceTime().truncatedTo(ChronoUnit.SECONDS))
+            .map(it -> ", recovery point " + it.sourceTime().truncatedTo(ChronoUnit.SECONDS))
             .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
     return "mirror %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
         .formatted(

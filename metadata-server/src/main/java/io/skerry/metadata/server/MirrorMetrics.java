@@ -18,7 +18,10 @@ record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
     }
 
     double recoveryPointSeconds() {
-      return row.snapshots().recoveryPoint().map(it -> it.sourceTime().toEpochMilli() / 1e3).orElse(0.0);
+      return row.snapshots()
+          .recoveryPoint()
+          .map(it -> it.sourceTime().toEpochMilli() / 1e3)
+          .orElse(0.0);
     }
   }
 

@@ -1,10 +1,5 @@
 package io.skerry.metadata.codec;
 
-import java.time.Duration;
-import java.time.Instant;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.SyncJobStatus;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.AccessToken;
@@ -72,7 +67,6 @@ import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
@@ -97,13 +91,19 @@ import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.VersionPolicy;
 import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -312,7 +312,8 @@ public final class SampleRows {
                   2,
                   new MirrorConfig.Peer("c", "n", "h:1"),
                   "mirror/a",
-                  new MirrorConfig.Settings(5, true, Duration.ofMillis(6), 7, Map.of("a", "b", "c", "d")),
+                  new MirrorConfig.Settings(
+                      5, true, Duration.ofMillis(6), 7, Map.of("a", "b", "c", "d")),
                   Optional.of(
                       new MirrorConfig.Request(
                           "r",
@@ -322,16 +323,23 @@ public final class SampleRows {
               new Mirror.Promotion(true, true),
               new Mirror.Fence("mirror/b", -8),
               new Mirror.Snapshots(
-                  List.of("mirror-1"), Optional.of(new MirrorRecoveryPoint("mirror-1", Instant.EPOCH.plusNanos(9))), true),
+                  List.of("mirror-1"),
+                  Optional.of(new MirrorRecoveryPoint("mirror-1", Instant.EPOCH.plusNanos(9))),
+                  true),
               new Mirror.Status(
-                  Optional.of(new MirrorReport(Duration.ofMillis(1), 2, 3, 4, 5, List.of("p"), "e")), 10)),
+                  Optional.of(
+                      new MirrorReport(Duration.ofMillis(1), 2, 3, 4, 5, List.of("p"), "e")),
+                  10)),
           new SyncJob(
               "alice",
-              new SyncJobStatus("j1", 
+              new SyncJobStatus(
+                  "j1",
                   "docs",
                   "laptop",
                   "/home/docs",
-                  SyncJobStatus.State.ATTENTION, Optional.empty(), Duration.ofMinutes(1),
+                  SyncJobStatus.State.ATTENTION,
+                  Optional.empty(),
+                  Duration.ofMinutes(1),
                   1,
                   2,
                   3,

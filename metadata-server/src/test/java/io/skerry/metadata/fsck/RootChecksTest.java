@@ -1,8 +1,5 @@
 package io.skerry.metadata.fsck;
 
-import java.time.Duration;
-import java.util.Optional;
-import io.skerry.proto.types.SyncJobStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.model.Counter;
@@ -21,7 +18,10 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SyncJobStatus;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +44,19 @@ class RootChecksTest {
           MetadataGroup.withDefaults(2),
           new SyncJob(
               "alice",
-              new SyncJobStatus("j", "n", "d", "/p", SyncJobStatus.State.IDLE, Optional.empty(), Duration.ofMillis(1), 0, 0, 0, 0, ""),
+              new SyncJobStatus(
+                  "j",
+                  "n",
+                  "d",
+                  "/p",
+                  SyncJobStatus.State.IDLE,
+                  Optional.empty(),
+                  Duration.ofMillis(1),
+                  0,
+                  0,
+                  0,
+                  0,
+                  ""),
               0,
               0,
               OptionalLong.empty()),

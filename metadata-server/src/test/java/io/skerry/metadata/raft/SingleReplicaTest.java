@@ -1,6 +1,5 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.proto.types.SyncJobStatus;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,7 +30,6 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.chunk.Sweep;
-import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rules.permission.Caller;
@@ -44,6 +42,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SyncJobStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +52,6 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -126,7 +124,20 @@ final class SingleReplicaTest {
   void syncJobReportsKeepTheRootSnapshotButHideNoOtherChange() throws Exception {
     try (GroupReplica root = startLeader(settings(0, "skerry-test"))) {
       RootGroupCache rows = new RootGroupCache(root, InstantSource.system());
-      var status = new SyncJobStatus("a", "n", "d", "/p", SyncJobStatus.State.IDLE, Optional.empty(), Duration.ofMillis(1), 0, 0, 0, 0, "");
+      var status =
+          new SyncJobStatus(
+              "a",
+              "n",
+              "d",
+              "/p",
+              SyncJobStatus.State.IDLE,
+              Optional.empty(),
+              Duration.ofMillis(1),
+              0,
+              0,
+              0,
+              0,
+              "");
       commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
       var before = rows.readLinearizable();
       commit(root, new ReportSyncJob(1, "admin", status));

@@ -107,7 +107,7 @@ class P1BackupTest {
       writer.awaitMore();
       before = writer.written();
       String output = cli.succeed(create.toArray(String[]::new));
-      assertTrue(output.startsWith("{\"id\":1,"), output);
+      assertTrue(output.startsWith("{\"backup\":{\"id\":1,"), output);
       assertTrue(output.endsWith("\"bytes\":" + Files.size(backup) + "}"), output);
     }
     assertEquals(1, cli.run(create).exitCode(), "an existing file must not be overwritten");

@@ -78,7 +78,7 @@ class P1QuorumLossRecoveryTest {
         List.of("health", "--json"),
         "\"status\":\"failed\"",
         "no quorum: 1 of 3 voters",
-        "\"leaderContactSecondsAgo\":null",
+        "\"leaderContactAgoMillis\":null",
         "--from " + data(cluster, "m3"));
     String omitted = cli.succeed("support-bundle", "--json");
     assertTrue(omitted.contains("no quorum") && !omitted.contains("cluster/health"), omitted);

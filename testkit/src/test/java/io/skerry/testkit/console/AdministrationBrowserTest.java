@@ -1,6 +1,5 @@
 package io.skerry.testkit.console;
 
-import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,15 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;

@@ -168,22 +168,22 @@ class FilesApiTest {
     space.write("pinned/a", "successor");
 
     rename(path, shown, "d").expect(409);
-    delete(path, shown, "TRASH").expect(409);
+    delete(path, shown, "trash").expect(409);
     assertEquals(List.of("a", "b", "c"), list(space.path("pinned"), ""));
   }
 
   @Test
   void deletionHasTheEffectThatWasAnnounced() throws IOException {
     String path = space.write("effect/file", "old");
-    assertEquals("TRASH", effect(path));
+    assertEquals("trash", effect(path));
     String link = files.createLink(space.path("effect/link"), path).path();
-    assertEquals("UNLINK", effect(link));
-    delete(link, inode(link), "TRASH").expect(409);
-    delete(link, inode(link), "UNLINK").ok();
+    assertEquals("unlink", effect(link));
+    delete(link, inode(link), "trash").expect(409);
+    delete(link, inode(link), "unlink").ok();
     assertFalse(files.trash().list(link).iterator().hasNext());
 
     String withoutTrash = files.createDirectory("/demo/console-effect", 0755).path();
-    assertEquals("DELETE", effect(withoutTrash));
+    assertEquals("delete", effect(withoutTrash));
     String bridge = files.createSymbolicLink(space.path("effect/bridge"), "/demo").path();
     console.get("/api/files/deletion-plan", "path", bridge + "/console-effect").expect(409);
   }
@@ -197,7 +197,7 @@ class FilesApiTest {
     assertEquals("old", console.download("/api/files/download", "path", toFile).text());
     assertEquals(List.of("file"), list(toFolder, ""));
     replace(toFile, files.stat(toFile, LinkPolicy.FOLLOW).versionId()).expect(409);
-    delete(toFolder, inode(toFolder), "TRASH").ok();
+    delete(toFolder, inode(toFolder), "trash").ok();
     assertEquals("old", space.read("links/target/file"));
   }
 
@@ -219,7 +219,7 @@ class FilesApiTest {
     byte[] data = new byte[(1 << 20) + 1];
     new Random(1).nextBytes(data);
     String version =
-        console.upload("/api/files/upload", data, "path", path).ok().get("version").asText();
+        console.upload("/api/files/upload", data, "path", path).ok().get("versionId").asText();
     files.attributes().setDefaultAcl(directory, List.of());
 
     console.upload("/api/files/upload", data, "path", path).expect(409);
@@ -292,11 +292,11 @@ class FilesApiTest {
     assertEquals(
         "@@ -1,2 +1,2 @@\n a\n-b\n+c\n",
         diff(text, space.write("text/other", "a\nc\n")).get("text").asText());
-    assertEquals("EQUAL", diff(text, text).get("kind").asText());
-    assertEquals("BINARY", diff(text, binary).get("kind").asText());
-    assertEquals("TOO_LARGE", diff(text, large).get("kind").asText());
+    assertEquals("equal", diff(text, text).get("kind").asText());
+    assertEquals("binary", diff(text, binary).get("kind").asText());
+    assertEquals("too-large", diff(text, large).get("kind").asText());
     assertEquals(
-        "BINARY", console.get("/api/files/preview", "path", binary).ok().get("kind").asText());
+        "binary", console.get("/api/files/preview", "path", binary).ok().get("kind").asText());
     JsonNode preview = console.get("/api/files/preview", "path", large).ok();
     assertEquals("x\n".repeat(3_000), preview.get("text").asText());
     assertTrue(preview.get("truncated").asBoolean());
@@ -341,7 +341,7 @@ class FilesApiTest {
             .contains(path));
 
     JsonNode preview = restore(console, "monday", space.path("restored"), true);
-    assertEquals(1, preview.at("/counts/DELETE").asInt());
+    assertEquals(1, preview.at("/counts/delete").asInt());
     assertEquals("new", space.read("restored/file"));
     JsonNode done = restore(console, "monday", space.path("restored"), false);
     assertEquals(preview.get("counts"), done.get("counts"));
@@ -419,7 +419,7 @@ class FilesApiTest {
       bob.upload("/api/files/download", new byte[0], "path", path).expect(403);
       bob.post("/api/snapshots/delete", Map.of("namespace", NAMESPACE, "name", "private"))
           .expect(403);
-      assertEquals("FAILED", restore(bob, "private", "/" + NAMESPACE, false).get("state").asText());
+      assertEquals("failed", restore(bob, "private", "/" + NAMESPACE, false).get("state").asText());
     }
   }
 
@@ -475,7 +475,7 @@ class FilesApiTest {
         .atMost(TIMEOUT)
         .until(
             () -> user.get("/api/restores/status", "id", id).ok(),
-            job -> !job.get("state").asText().equals("RUNNING"));
+            job -> !job.get("state").asText().equals("running"));
   }
 
   private static void awaitInodes(TestNamespace namespace, long count) {

@@ -1,6 +1,5 @@
 package io.skerry.testkit.docs;
 
-import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import io.skerry.cli.mount.MountMetrics;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.Opcode;
 import io.skerry.fuse.protocol.Statistics;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.sync.SyncStatus;
 import io.skerry.syncdaemon.jobs.JobMetrics;
 import io.skerry.testkit.cluster.ClusterSpec;

@@ -74,7 +74,7 @@ class ExplainTest {
               .out()
               .contains("operator action: start the server"));
       String json = cli.succeed("explain", "--json", follower);
-      assertTrue(json.startsWith("{\"subject\":\"" + follower + "\",\"lines\":[\""), json);
+      assertTrue(json.startsWith("{\"subject\":\"" + follower + "\",\"diagnoses\":[{"), json);
       assertTrue(json.contains("\"problems\":[{\"code\":\"metadata-server-down\""), json);
       assertTrue(json.contains("{\"kind\":\"metadata-server\",\"id\":\"" + follower), json);
       for (String subject : List.of(FILE, "pg/" + placementGroupOfS1(admin))) {

@@ -45,7 +45,7 @@ class ShowCommandsTest {
   @Test
   void groupShowsPrimaryAndSupplementaryMembers() throws IOException {
     JsonNode group = json("group create shown");
-    assertEquals(group.get("gid"), json("group show shown").get("gid"));
+    assertEquals(group, json("group show shown").get("group"));
     assertTrue(text("group show shown").endsWith("none"));
 
     JsonNode user = json("user create shown-one --groups shown");
@@ -60,7 +60,7 @@ class ShowCommandsTest {
 
   @Test
   void tokenIsVisibleToOwnerAndAdministrators() throws IOException {
-    String id = json("--as bob token create access --note shown").get("id").asText();
+    String id = json("--as bob token create access --note shown").at("/status/id").asText();
 
     assertEquals("shown", json("--as bob token show " + id).get("note").asText());
     assertTrue(text("token show " + id + " --user bob").endsWith("shown"));
@@ -155,8 +155,8 @@ class ShowCommandsTest {
   @Test
   void disksAreHiddenFromUsers() throws IOException {
     await().until(() -> text("node show s1").matches("(?s).*/s1/data .* online"));
-    assertTrue(json("node show s1").at("/disks/0/capacityBytes").asLong() > 0);
-    assertTrue(json("--as bob node show s1").get("disks").isNull());
+    assertTrue(json("node show s1").at("/telemetry/disks/0/capacityBytes").asLong() > 0);
+    assertTrue(json("--as bob node show s1").get("telemetry").isNull());
   }
 
   @ParameterizedTest
@@ -179,5 +179,40 @@ class ShowCommandsTest {
     assertEquals(1, result.exitCode(), result::toString);
     assertEquals(1, result.errorLines().size(), result::toString);
     return result.err();
+  }
+
+  @Test
+  void consoleWritesTheSameJson(LocalCluster cluster) throws IOException {
+    text("namespace create same");
+    Files.writeString(cli.home().resolve("same"), "content");
+    text("put same /same/file");
+    text("put same /same/gone");
+    text("rm /same/gone");
+    text("snapshot create same s");
+    try (TestConsole console = new TestConsole(cluster, "admin")) {
+      assertEquals(
+          json("stat /same/file").get(0),
+          console.get("/api/files/stat", "path", "/same/file").ok());
+      assertEquals(
+          json("snapshot list same"), console.get("/api/snapshots", "namespace", "same").ok());
+      assertEquals(
+          json("version list /same/file"),
+          console.get("/api/versions", "path", "/same/file").ok().get("versions"));
+      assertEquals(
+          json("trash list /same"),
+          console.get("/api/trash", "namespace", "same").ok().at("/page/entries"));
+      JsonNode alice = json("user show alice");
+      assertTrue(
+          console.get("/api/accounts").ok().get("users").valueStream().anyMatch(alice::equals));
+      // The values of these change from one request to the next.
+      assertEquals(
+          keys(json("node show s1")), keys(console.get("/api/overview").ok().at("/nodes/0")));
+      assertEquals(
+          keys(json("namespace show same")), keys(console.get("/api/namespaces").ok().get(0)));
+    }
+  }
+
+  private static List<String> keys(JsonNode object) {
+    return object.propertyStream().map(Map.Entry::getKey).toList();
   }
 }

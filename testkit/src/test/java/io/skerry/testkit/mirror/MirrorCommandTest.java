@@ -110,7 +110,8 @@ class MirrorCommandTest {
     text("mirror resume ID-a --namespace ID-a");
     text("mirror run --once");
     assertEquals(
-        List.of("3600", "3600"), json("mirror status ID-a").findValuesAsText("intervalSeconds"));
+        List.of("3600000", "3600000"),
+        json("mirror status ID-a").findValuesAsText("intervalMillis"));
     assertError(1, "mirror failover ID-a --namespace ID-b", "--yes");
     assertError(1, "mirror delete ID-a --namespace ID-b", "--yes");
     text("mirror delete ID-a --namespace ID-b --yes");

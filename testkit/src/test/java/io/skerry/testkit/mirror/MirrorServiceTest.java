@@ -1,6 +1,5 @@
 package io.skerry.testkit.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.FreezeReason;
-import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.proto.types.MirrorConfig.Settings;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.LinkConflictRules;
@@ -23,6 +18,11 @@ import io.skerry.mirror.MirrorService.Exit;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -181,7 +181,8 @@ class MirrorServiceTest extends TwoNamespaces {
     mirrors.acquire(second.namespace(), id);
     write(b + "newer", "two");
     MirrorRecoveryPoint old = row(second).recoveryPoint().orElseThrow();
-    MirrorRecoveryPoint lost = new MirrorRecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
+    MirrorRecoveryPoint lost =
+        new MirrorRecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
     mirrors.commitRecoveryPoint(second.namespace(), id, lost, Set.of());
 
     assertRefused("failover --force", this::runOnce);

@@ -1,6 +1,5 @@
 package io.skerry.testkit.mount;
 
-import io.skerry.proto.types.MirrorConfig;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +8,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.testkit.cluster.TestNamespaces;
 import java.nio.file.Files;
 import java.nio.file.Path;

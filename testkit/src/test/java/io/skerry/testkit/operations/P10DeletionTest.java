@@ -178,7 +178,8 @@ class P10DeletionTest {
     assertRefused(cli, "user delete temp -y", "/scratch would have no owner");
     assertRefused(cli, "namespace delete scratch -y", "add --recursive");
     String preview = cli.succeed("namespace", "delete", "/scratch", "-rn", "--json");
-    assertTrue(preview.contains("\"deleted\":false,\"inodes\":1,\"bytes\":200000"), preview);
+    assertTrue(preview.startsWith("{\"deleted\":false,"), preview);
+    assertTrue(preview.contains("\"inodes\":1,\"bytes\":200000"), preview);
     for (String command :
         List.of("namespace delete scratch -r", "user delete temp", "group delete team")) {
       assertRefused(operator, command + " -y", "operator");

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.Yaml;
+import io.skerry.json.Json;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -123,7 +123,7 @@ class SupportBundleTest {
             PRIVATE.repeat(300_000), // cut by the size limit
             String.join("\n", secrets),
             Json.text(secrets),
-            Json.text(Json.object("logger", "audit", "action", PRIVATE)),
+            Json.text(new TreeMap<>(Map.of("logger", "audit", "action", PRIVATE)).reversed()),
             "last message"));
     return home.resolve("leaky");
   }

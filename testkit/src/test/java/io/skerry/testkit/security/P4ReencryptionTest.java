@@ -1,6 +1,5 @@
 package io.skerry.testkit.security;
 
-import io.skerry.proto.types.MirrorConfig;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +17,6 @@ import io.skerry.client.Skerry;
 import io.skerry.client.StagedFile;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.Keys;
-import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.OldKeyReport;
@@ -31,6 +29,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;

@@ -1,7 +1,5 @@
 package io.skerry.testkit.semantics;
 
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +20,8 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;

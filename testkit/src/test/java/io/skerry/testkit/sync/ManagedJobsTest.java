@@ -101,8 +101,8 @@ class ManagedJobsTest {
   private String reportedState(String id) throws IOException {
     return json("sync status --all --as admin")
         .valueStream()
-        .filter(job -> job.get("id").asText().equals(id))
-        .map(job -> job.get("state").asText())
+        .filter(job -> job.at("/status/id").asText().equals(id))
+        .map(job -> job.at("/status/state").asText())
         .findFirst()
         .orElse("absent");
   }
@@ -120,7 +120,7 @@ class ManagedJobsTest {
     assertError(1, "sync pause b", "no such job");
     assertError(2, "sync --dry-run remove a", "remove");
     assertFalse(Files.exists(home.resolve("b")));
-    assertEquals(List.of("900"), json("sync list").findValuesAsText("everySeconds"));
+    assertEquals(List.of("900000"), json("sync list").findValuesAsText("everyMillis"));
     assertEquals("stopped", json("sync status link").at("/0/state").asText());
 
     String id = json("sync pause ./a/").get("id").asText();

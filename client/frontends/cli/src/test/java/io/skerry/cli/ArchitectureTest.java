@@ -1,11 +1,13 @@
 package io.skerry.cli;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.skerry.proto.types.Secret;
 import org.junit.jupiter.api.Test;
 
 /// Dependency rules for the CLI.
@@ -52,5 +54,32 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.skerry.metadata..", "io.skerry.storage..", "io.skerry.worker..")
         .check(CLASSES);
+  }
+
+  @Test
+  void libraryRecordsWithCredentialsCannotBeWrittenAsJson() {
+    fields()
+        .that()
+        .haveNameMatching("(?i).*(secret|privateKey|password|token)")
+        .and()
+        .areDeclaredInClassesThat()
+        .areRecords()
+        .and()
+        .areNotStatic()
+        .and()
+        .haveRawType(String.class)
+        .should()
+        .beDeclaredInClassesThat()
+        .implement(Secret.class)
+        .check(
+            new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages(
+                    "io.skerry.client.admin",
+                    "io.skerry.client.auth",
+                    "io.skerry.client.config",
+                    "io.skerry.proto.types",
+                    "io.skerry.transport.security",
+                    "io.skerry.provision"));
   }
 }

@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.mirror.ChangeTracker.Backlog;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;

@@ -1,7 +1,7 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.sync.Side;

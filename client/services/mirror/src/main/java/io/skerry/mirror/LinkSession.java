@@ -1,16 +1,16 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.FreezeReason;
-import io.skerry.proto.types.MirrorConfig.Request;
-import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.ChangeTracker.Backlog;
 import io.skerry.mirror.MirrorPlanner.Action;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.mirror.SideMonitor.State;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
 import java.io.Closeable;

@@ -1,14 +1,14 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.Request;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.namespace.MirrorSide;
 import java.io.IOException;
 import java.io.UncheckedIOException;

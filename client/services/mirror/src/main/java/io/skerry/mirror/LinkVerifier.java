@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.mirror.MirrorOperations.Verification;
 import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.sync.Cancellation;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;

@@ -1,12 +1,12 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -189,7 +189,10 @@ public final class MirrorOperations {
     MirrorLink row = side.refresh();
     if (row.role() == Role.PRIMARY && row.promoted() && !force) {
       return new Failover(
-          false, row.epoch(), row.recoveryPoint().map(MirrorRecoveryPoint::sourceTime), Optional.empty());
+          false,
+          row.epoch(),
+          row.recoveryPoint().map(MirrorRecoveryPoint::sourceTime),
+          Optional.empty());
     }
     row =
         side.modify(

@@ -1,10 +1,10 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.sync.Side;
 import java.time.Instant;
 import java.util.Locale;

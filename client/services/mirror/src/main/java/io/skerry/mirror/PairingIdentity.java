@@ -1,6 +1,5 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
@@ -12,6 +11,7 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;

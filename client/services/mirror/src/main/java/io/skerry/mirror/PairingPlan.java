@@ -2,8 +2,6 @@ package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
@@ -11,6 +9,8 @@ import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorPairing.Request;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.transfer.restore.RestoreListener;
 import io.skerry.transfer.restore.SnapshotRestore;
 import java.io.IOException;

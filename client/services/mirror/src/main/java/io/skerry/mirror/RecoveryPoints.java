@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
@@ -68,7 +68,8 @@ final class RecoveryPoints {
                 + name);
   }
 
-  private void commit(LinkSide source, LinkSide target, MirrorRecoveryPoint point) throws IOException {
+  private void commit(LinkSide source, LinkSide target, MirrorRecoveryPoint point)
+      throws IOException {
     synchronized (retention) {
       target.commit(point, pinned);
       source.commit(point, pinned);

@@ -1,9 +1,9 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.sync.Side;
 import io.skerry.sync.namespace.DivergenceRescue;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.skerry.mirror;
 
+import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
-import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.Side;

@@ -1,9 +1,9 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorReport;
-import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

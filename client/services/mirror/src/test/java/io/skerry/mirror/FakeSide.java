@@ -1,6 +1,5 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -10,13 +9,14 @@ import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -108,7 +108,8 @@ final class FakeSide {
                 "acquire", _ -> row,
                 "update", args -> update((MirrorLink) args[0]),
                 "createSnapshot", args -> createSnapshot((Set<?>) args[2]),
-                "commitRecoveryPoint", args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
+                "commitRecoveryPoint",
+                    args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
                 "delete", _ -> deleted = true));
     var caller =
         new UserAccount(
@@ -231,19 +232,14 @@ final class FakeSide {
     snapshots.removeIf(name -> !retained.contains(name) && !name.equals(recoveryPoint()));
   }
 
-  private static MirrorLink copy(MirrorLink it, long revision, Optional<MirrorRecoveryPoint> point) {
+  private static MirrorLink copy(
+      MirrorLink it, long revision, Optional<MirrorRecoveryPoint> point) {
     return new MirrorLink(
         it.namespace(),
         it.id(),
         it.name(),
         revision,
-        it.role(),
-        it.freezeReason(),
-        it.epoch(),
-        it.peer(),
-        it.principal(),
-        it.settings(),
-        it.request(),
+        it.config(),
         it.promoted(),
         it.held(),
         point,

@@ -1,17 +1,17 @@
 package io.skerry.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.MirrorPlanner.Action;
+import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
-import io.skerry.mirror.MirrorPlanner.Action;
-import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Side;
 import java.time.Instant;
 import java.util.HashSet;
@@ -46,7 +46,8 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
         "id",
         "data",
         1,
-        new MirrorConfig(role, Optional.empty(), epoch, PEER, "", Settings.DEFAULT, Optional.empty()),
+        new MirrorConfig(
+            role, Optional.empty(), epoch, PEER, "", Settings.DEFAULT, Optional.empty()),
         false,
         true,
         Optional.of(new MirrorRecoveryPoint(Integer.toString(point), Instant.ofEpochSecond(point))),

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.MirrorPlanner.Action;
+import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.mirror.MirrorPlanner.Action;
-import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.sync.Side;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.skerry.mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;

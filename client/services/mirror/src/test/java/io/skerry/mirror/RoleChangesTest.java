@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.client.error.SkerryException;
 import io.skerry.sync.Side;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.skerry.metadata.command.identity;
 
-import java.time.Duration;
-import io.skerry.proto.types.SyncJobStatus;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
@@ -14,6 +12,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.SyncJobStatus;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -23,9 +23,7 @@ import java.util.stream.LongStream;
 ///
 /// @param user the authenticated caller
 /// @param status keeps the recorded time of the last success if it has none
-public record ReportSyncJob(
-    long nowMillis, String user, SyncJobStatus status)
-    implements Command {
+public record ReportSyncJob(long nowMillis, String user, SyncJobStatus status) implements Command {
   static final int MAX_JOBS_PER_USER = 100;
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");

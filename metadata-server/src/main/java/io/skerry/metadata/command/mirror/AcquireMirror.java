@@ -6,11 +6,11 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.MirrorConfig;
 
 /// Gives the fence of a link to the calling client. A new mirror identity replaces the link's.
 public record AcquireMirror(MirrorAccess access) implements ClientCommand {

@@ -10,8 +10,6 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
@@ -23,6 +21,8 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.List;
 import java.util.Optional;
 

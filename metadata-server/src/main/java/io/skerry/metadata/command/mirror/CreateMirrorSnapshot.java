@@ -5,12 +5,12 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -46,7 +46,7 @@ public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<Stri
   /// Returns the name and time of the snapshot that an outcome describes.
   public static MirrorRecoveryPoint result(Mirror link, Outcome.Done outcome) {
     Instant taken = Instant.EPOCH.plusNanos(outcome.ids().getFirst());
-String time = TIME.format(taken);
+    String time = TIME.format(taken);
     return new MirrorRecoveryPoint(
         Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast(), taken);
   }

@@ -8,10 +8,10 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.MirrorConfig;
 import java.util.List;
 import java.util.Optional;
 

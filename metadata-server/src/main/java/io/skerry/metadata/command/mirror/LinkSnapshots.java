@@ -1,6 +1,5 @@
 package io.skerry.metadata.command.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
@@ -10,6 +9,7 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +47,7 @@ final class LinkSnapshots {
   }
 
   /// Deletes the earlier snapshots except for the given ones, and stores the link.
-  void retain(Optional<MirrorRecoveryPoint> point, List<String> retained)
-      throws RejectedException {
+  void retain(Optional<MirrorRecoveryPoint> point, List<String> retained) throws RejectedException {
     for (String name : link.snapshots().names()) {
       if (!retained.contains(name) && point.filter(it -> it.snapshot().equals(name)).isEmpty()) {
         RestorePoints.snapshotByName(state, link.namespace(), new Name(name))

@@ -5,11 +5,11 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.Role;
 
 /// A client's access to one link.
 ///

@@ -4,12 +4,12 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.List;
 
 /// Applies the roles and fences of a namespace's links to a client's command. The command's

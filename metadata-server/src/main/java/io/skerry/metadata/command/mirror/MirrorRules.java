@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Role;
-import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -54,7 +54,9 @@ final class MirrorRules {
       throw invalid("The peer or principal of a mirror is too long or has control characters");
     }
     MirrorConfig.Settings settings = config.settings();
-    if (settings.version() < 0 || settings.interval().isNegative() || settings.bytesPerSecond() < 0) {
+    if (settings.version() < 0
+        || settings.interval().isNegative()
+        || settings.bytesPerSecond() < 0) {
       throw invalid("The settings of a mirror must not be negative");
     }
     if (settings.options().entrySet().stream()

@@ -1,7 +1,5 @@
 package io.skerry.metadata.command.mirror;
 
-import java.time.Duration;
-import io.skerry.proto.types.MirrorReport;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
@@ -13,13 +11,14 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.MirrorReport;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
 /// Replaces the status report of a link.
 public record ReportMirror(long nowMillis, MirrorAccess access, MirrorReport report)
     implements ClientCommand {
-  
 
   @Override
   public CommandProperties properties() {
@@ -45,7 +44,10 @@ public record ReportMirror(long nowMillis, MirrorAccess access, MirrorReport rep
             report.backlogBytes(),
             report.conflicts(),
             report.divergent(),
-            report.divergentPaths().stream().limit(MirrorReport.MAX_PATHS).map(MirrorRules::printable).toList(),
+            report.divergentPaths().stream()
+                .limit(MirrorReport.MAX_PATHS)
+                .map(MirrorRules::printable)
+                .toList(),
             MirrorRules.printable(report.error()));
     state.put(link.withStatus(new Mirror.Status(Optional.of(stored), nowMillis)));
     return Outcome.done();

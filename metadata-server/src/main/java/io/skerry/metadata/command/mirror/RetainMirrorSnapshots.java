@@ -1,6 +1,5 @@
 package io.skerry.metadata.command.mirror;
 
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
@@ -10,10 +9,11 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
 import java.util.List;
 import java.util.Optional;
 

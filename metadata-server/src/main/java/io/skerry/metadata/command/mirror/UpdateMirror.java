@@ -9,13 +9,13 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.Optional;
 
 /// Replaces the configuration of a link if it still has the given revision.

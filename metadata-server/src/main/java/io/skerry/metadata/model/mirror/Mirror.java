@@ -1,13 +1,13 @@
 package io.skerry.metadata.model.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,8 +52,6 @@ public record Mirror(
     public static final Fence NONE = new Fence("", 0);
   }
 
-
-
   /// The snapshots that belong to the link.
   ///
   /// @param dirty whether a round or a failover has changed only part of the tree so far
@@ -65,8 +63,6 @@ public record Mirror(
       names = List.copyOf(names);
     }
   }
-
-
 
   /// The last report. Its paths and error are not for ordinary users.
   ///

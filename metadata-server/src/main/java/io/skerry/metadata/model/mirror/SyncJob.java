@@ -1,14 +1,14 @@
 package io.skerry.metadata.model.mirror;
 
-import java.time.Duration;
-import java.util.Optional;
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.SyncJobStatus;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// The last report of a user's sync job. Times are from the leader's clock.
@@ -24,23 +24,27 @@ public record SyncJob(
   /// Allows for a slow pass or a late report when the interval is short.
   private static final long GRACE_MILLIS = 5 * 60_000;
 
-
-
-
-
   public SyncJob {
-status = status.withSinceLastSuccess(Optional.empty()); }
+    status = status.withSinceLastSuccess(Optional.empty());
+  }
 
-public String id() { return status.id(); }
+  public String id() {
+    return status.id();
+  }
 
-/// Returns the status with the age of the last success.
-public SyncJobStatus statusAt(long nowMillis) {
-return lastSuccessMillis.isEmpty() ? status : status.withSinceLastSuccess(Optional.of(Duration.ofMillis(Math.max(0, nowMillis - lastSuccessMillis.getAsLong())))); }
+  /// Returns the status with the age of the last success.
+  public SyncJobStatus statusAt(long nowMillis) {
+    return lastSuccessMillis.isEmpty()
+        ? status
+        : status.withSinceLastSuccess(
+            Optional.of(Duration.ofMillis(Math.max(0, nowMillis - lastSuccessMillis.getAsLong()))));
+  }
 
-/// Returns whether the job has had no success for two intervals and a grace period.
+  /// Returns whether the job has had no success for two intervals and a grace period.
   public boolean isOverdue(long nowMillis) {
     long age = nowMillis - lastSuccessMillis.orElse(firstReportMillis);
-    return status.state() != SyncJobStatus.State.PAUSED && (age - GRACE_MILLIS) / 2 >= status.interval().toMillis();
+    return status.state() != SyncJobStatus.State.PAUSED
+        && (age - GRACE_MILLIS) / 2 >= status.interval().toMillis();
   }
 
   public static RowRange<SyncJob> all() {

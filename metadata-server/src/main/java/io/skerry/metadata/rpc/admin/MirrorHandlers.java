@@ -1,11 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.proto.wire.MirrorMessages;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.codec.MirrorRows;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.mirror.AcquireMirror;
 import io.skerry.metadata.command.mirror.CreateMirror;
@@ -16,7 +12,6 @@ import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -47,6 +42,10 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.wire.MirrorMessages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -284,7 +283,9 @@ public final class MirrorHandlers implements BindableService {
             .setReport(
                 MirrorMessages.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
             .setSilent(link.isSilent(now));
-    link.snapshots().recoveryPoint().ifPresent(it -> info.setRecoveryPoint(MirrorMessages.message(it)));
+    link.snapshots()
+        .recoveryPoint()
+        .ifPresent(it -> info.setRecoveryPoint(MirrorMessages.message(it)));
     link.status().report().ifPresent(_ -> info.setReportAgeMillis(link.reportAgeMillis(now)));
     return info.build();
   }

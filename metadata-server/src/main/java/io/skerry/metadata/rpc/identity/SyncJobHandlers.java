@@ -1,7 +1,5 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.skerry.proto.wire.SyncJobMessages;
-import io.skerry.proto.types.SyncJobStatus;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RemoveSyncJob;
@@ -28,12 +26,13 @@ import io.skerry.proto.rpc.SyncJobInfo;
 import io.skerry.proto.rpc.SyncJobReport;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.SyncJobMessages;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.PeerCertificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// gRPC handlers for the status reports of sync jobs.
 public final class SyncJobHandlers implements BindableService {
@@ -70,9 +69,7 @@ public final class SyncJobHandlers implements BindableService {
           ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
     }
     mutations.submitWithoutSession(
-        root,
-        caller,
-        new ReportSyncJob(mutations.nowMillis(), user, status(report)));
+        root, caller, new ReportSyncJob(mutations.nowMillis(), user, status(report)));
     return ReportSyncJobReply.getDefaultInstance();
   }
 

@@ -1,6 +1,5 @@
 package io.skerry.metadata.command.identity;
 
-import io.skerry.proto.types.SyncJobStatus;
 import static io.skerry.metadata.command.MetadataFixture.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,6 +45,7 @@ import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -271,7 +271,20 @@ class RootCommandsTest {
   private static ReportSyncJob report(
       long now, String user, String id, String name, OptionalLong age) {
     Optional<Duration> since = age.stream().mapToObj(Duration::ofMillis).findAny();
-var status = new SyncJobStatus(id, name, "pc", "/p", SyncJobStatus.State.IDLE, since, Duration.ofMinutes(1), 0, 0, 0, 0, "");
+    var status =
+        new SyncJobStatus(
+            id,
+            name,
+            "pc",
+            "/p",
+            SyncJobStatus.State.IDLE,
+            since,
+            Duration.ofMinutes(1),
+            0,
+            0,
+            0,
+            0,
+            "");
     return new ReportSyncJob(now, user, status);
   }
 

@@ -1,8 +1,5 @@
 package io.skerry.metadata.command.mirror;
 
-import java.time.Instant;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import static io.skerry.metadata.command.MetadataFixture.ADMIN;
 import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
@@ -36,10 +33,6 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorConfig.FreezeReason;
-import io.skerry.proto.types.MirrorConfig.Request;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -51,9 +44,16 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -358,14 +358,17 @@ class MirrorCommandsTest {
   void lagGrowsWithoutReportsAndHealthNamesNoPaths() {
     start(SERVICE, Role.PRIMARY);
     fixture.runOk(
-        new ReportMirror(10_000, SERVICE, new MirrorReport(Duration.ofSeconds(2), 0, 0, 1, 0, List.of(), "")));
+        new ReportMirror(
+            10_000, SERVICE, new MirrorReport(Duration.ofSeconds(2), 0, 0, 1, 0, List.of(), "")));
     assertEquals(2_000, healthAt(11_000).sum(it -> (double) it.lagMillis(11_000)));
     assertEquals(List.of(), healthAt(11_000).problems());
     assertEquals(102_000, healthAt(110_000).sum(it -> (double) it.lagMillis(110_000)));
     assertEquals(List.of(ProblemCode.MIRROR_SERVICE_SILENT), problemCodesAt(110_000));
     fixture.runOk(
         new ReportMirror(
-            0, SERVICE, new MirrorReport(Duration.ZERO, 0, 0, 0, 1, List.of("secret"), "secret\n")));
+            0,
+            SERVICE,
+            new MirrorReport(Duration.ZERO, 0, 0, 0, 1, List.of("secret"), "secret\n")));
     assertEquals("secret?", link(SERVICE).report().error());
     assertEquals(
         List.of(ProblemCode.MIRROR_ERROR, ProblemCode.MIRROR_DIVERGENT), problemCodesAt(0));

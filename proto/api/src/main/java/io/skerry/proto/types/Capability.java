@@ -17,7 +17,8 @@ public record Capability(
     ChunkOperation operation,
     String principal,
     int node,
-    long expiresAtMillis) {
+    long expiresAtMillis)
+    implements Secret {
 
   /// Returns the bytes to sign, big-endian: format tag 1, chunk ID, pg, epoch, operation, node,
   /// expiry, principal.

@@ -2,7 +2,6 @@ package io.skerry.proto.types;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -136,33 +135,41 @@ public record MirrorConfig(
   }
 
   /// Returns a copy with a role other than FROZEN.
-public MirrorConfig withRole(Role changed, long changedEpoch) {
-return new MirrorConfig(changed, Optional.empty(), changedEpoch, peer, principal, settings, request); }
+  public MirrorConfig withRole(Role changed, long changedEpoch) {
+    return new MirrorConfig(
+        changed, Optional.empty(), changedEpoch, peer, principal, settings, request);
+  }
 
-/// Returns a FROZEN copy.
-public MirrorConfig withFrozen(FreezeReason reason) {
-return new MirrorConfig(Role.FROZEN, Optional.of(reason), epoch, peer, principal, settings, request); }
+  /// Returns a FROZEN copy.
+  public MirrorConfig withFrozen(FreezeReason reason) {
+    return new MirrorConfig(
+        Role.FROZEN, Optional.of(reason), epoch, peer, principal, settings, request);
+  }
 
-/// Returns a copy with another description of the other side.
-public MirrorConfig withPeer(Peer changed) {
-return new MirrorConfig(role, freezeReason, epoch, changed, principal, settings, request); }
+  /// Returns a copy with another description of the other side.
+  public MirrorConfig withPeer(Peer changed) {
+    return new MirrorConfig(role, freezeReason, epoch, changed, principal, settings, request);
+  }
 
-/// Returns a copy with other settings.
-public MirrorConfig withSettings(Settings changed) {
-return new MirrorConfig(role, freezeReason, epoch, peer, principal, changed, request); }
+  /// Returns a copy with other settings.
+  public MirrorConfig withSettings(Settings changed) {
+    return new MirrorConfig(role, freezeReason, epoch, peer, principal, changed, request);
+  }
 
-/// Returns a copy with a new or finished request.
-public MirrorConfig withRequest(Request changed) {
-return new MirrorConfig(role, freezeReason, epoch, peer, principal, settings, Optional.of(changed)); }
+  /// Returns a copy with a new or finished request.
+  public MirrorConfig withRequest(Request changed) {
+    return new MirrorConfig(
+        role, freezeReason, epoch, peer, principal, settings, Optional.of(changed));
+  }
 
-/// Returns a copy with another principal.
-public MirrorConfig withPrincipal(String changed) {
+  /// Returns a copy with another principal.
+  public MirrorConfig withPrincipal(String changed) {
     return new MirrorConfig(role, freezeReason, epoch, peer, changed, settings, request);
   }
 
   /// Returns the state after a restore from a backup. The roles may have changed since, and the
-/// request may have been executed.
-public MirrorConfig restored() {
+  /// request may have been executed.
+  public MirrorConfig restored() {
     FreezeReason reason = isReceiving() ? FreezeReason.RESTORED_REPLICA : FreezeReason.RESTORED;
     return role == Role.PEER
         ? this

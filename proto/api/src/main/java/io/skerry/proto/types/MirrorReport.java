@@ -22,9 +22,9 @@ public record MirrorReport(
     List<String> divergentPaths,
     String error) {
   /// The number of `divergentPaths` that the cluster keeps.
-public static final int MAX_PATHS = 20;
+  public static final int MAX_PATHS = 20;
 
-/// The report of a link that is up to date.
+  /// The report of a link that is up to date.
   public static final MirrorReport IN_SYNC =
       new MirrorReport(Duration.ZERO, 0, 0, 0, 0, List.of(), "");
 

@@ -48,10 +48,23 @@ public record SyncJobStatus(
   }
 
   /// Returns a copy with another age of the last success.
-public SyncJobStatus withSinceLastSuccess(Optional<Duration> age) {
-return new SyncJobStatus(id, name, device, path, state, age, interval, pendingFiles, pendingBytes, errors, conflicts, message); }
+  public SyncJobStatus withSinceLastSuccess(Optional<Duration> age) {
+    return new SyncJobStatus(
+        id,
+        name,
+        device,
+        path,
+        state,
+        age,
+        interval,
+        pendingFiles,
+        pendingBytes,
+        errors,
+        conflicts,
+        message);
+  }
 
-/// Replaces control characters with `?` and shortens text to 255 characters, which makes it valid
+  /// Replaces control characters with `?` and shortens text to 255 characters, which makes it valid
   /// as a name, device, path or message.
   public static String printable(String text) {
     String line = text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u2069]", "?");

@@ -4,13 +4,14 @@ import io.skerry.proto.mirror.MirrorConfigInfo;
 import io.skerry.proto.mirror.MirrorReportInfo;
 import io.skerry.proto.mirror.MirrorRequestInfo;
 import io.skerry.proto.mirror.RecoveryPointInfo;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
+
 /// Converts the parts of a mirror link that requests, responses and rows share.
 public final class MirrorMessages {
   private MirrorMessages() {}
@@ -46,7 +47,8 @@ public final class MirrorMessages {
   public static RecoveryPointInfo message(MirrorRecoveryPoint r) {
     return RecoveryPointInfo.newBuilder()
         .setSnapshot(r.snapshot())
-        .setSourceNanos(TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, r.sourceTime())))
+        .setSourceNanos(
+            TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, r.sourceTime())))
         .build();
   }
 

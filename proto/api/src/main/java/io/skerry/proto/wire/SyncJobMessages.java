@@ -1,10 +1,11 @@
 package io.skerry.proto.wire;
 
 import io.skerry.proto.rpc.SyncJobReport;
+import io.skerry.proto.types.SyncJobStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import io.skerry.proto.types.SyncJobStatus;
+
 /// Converts the status of a sync job to and from its message.
 public final class SyncJobMessages {
   private SyncJobMessages() {}

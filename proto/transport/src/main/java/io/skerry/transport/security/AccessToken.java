@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.types.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -8,7 +9,7 @@ import java.util.Base64;
 /// with the payload of a [JoinToken]. Immutable.
 ///
 /// @param joinToken the cluster, CA fingerprint, join addresses and secret
-public record AccessToken(String user, JoinToken joinToken) {
+public record AccessToken(String user, JoinToken joinToken) implements Secret {
   private static final String PREFIX = "ska1.";
 
   public String text() {

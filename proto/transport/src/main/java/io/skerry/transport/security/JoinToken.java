@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.types.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -14,7 +15,8 @@ import java.util.List;
 /// @param caFingerprint SHA-256 of the CA certificate, in lower-case hex
 /// @param servers join addresses, as `host:port`
 /// @param secret the base64url-encoded secret
-public record JoinToken(String cluster, String caFingerprint, List<String> servers, String secret) {
+public record JoinToken(String cluster, String caFingerprint, List<String> servers, String secret)
+    implements Secret {
   static final String PREFIX = "skj1.";
 
   public JoinToken {

@@ -1,12 +1,13 @@
 package io.skerry.transport.security;
 
 import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.Secret;
 
 /// A single-use credential that is exchanged for a mirror identity. The text form is
 /// `skm1.ID@NAMESPACE.PAYLOAD`, with the payload of a [JoinToken]. Immutable.
 ///
 /// @param account the identity to expect; the cluster does not rely on it
-public record MirrorToken(MirrorAccount account, JoinToken joinToken) {
+public record MirrorToken(MirrorAccount account, JoinToken joinToken) implements Secret {
   static final String PREFIX = "skm1.";
 
   public String text() {

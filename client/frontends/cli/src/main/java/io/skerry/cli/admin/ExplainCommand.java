@@ -5,7 +5,6 @@ import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Diagnosis;
@@ -51,6 +50,13 @@ public final class ExplainCommand extends Subcommand {
       Stream.concat(SERVERS.stream(), Stream.of(Subject.Kind.NAMESPACE, Subject.Kind.USER))
           .toList();
   private static final String ANY_SERVER = "node ";
+
+  /// @param problems those of all diagnoses and of the outage
+  private record Result(
+      String subject,
+      List<Diagnosis> diagnoses,
+      List<HealthProblem> problems,
+      Optional<Outage> outage) {}
 
   @Option(
       names = "--json",
@@ -112,17 +118,7 @@ public final class ExplainCommand extends Subcommand {
     }
     outage.ifPresent(it -> lines.addAll(new OutageOutput(it).lines()));
     if (json) {
-      terminal()
-          .json(
-              Json.object(
-                  "subject",
-                  subject,
-                  "lines",
-                  lines.stream().map(String::strip).toList(),
-                  "problems",
-                  problems.stream().map(HealthCommand::json).toList(),
-                  "outage",
-                  outage.map(OutageOutput::new).map(OutageOutput::json)));
+      terminal().json(new Result(subject, diagnoses, problems, outage));
     } else {
       lines.forEach(this::printLine);
     }

@@ -4,11 +4,11 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.FsckFinding;
+import io.skerry.json.Json;
 import io.skerry.transfer.tree.RowSpool;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin fsck --without site/b    list files that depend on site b"
     })
 public final class FsckCommand extends Subcommand {
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -112,11 +113,7 @@ public final class FsckCommand extends Subcommand {
       }
       findings++;
       if (json) {
-        jsonFindings.add(
-            List.of(
-                Json.text(
-                    Json.object(
-                        "subject", finding.subject(), "description", finding.description()))));
+        jsonFindings.add(List.of(Json.text(finding)));
       } else {
         printLine(finding.subject() + ": " + finding.description());
       }

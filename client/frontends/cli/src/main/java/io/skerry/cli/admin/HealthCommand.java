@@ -2,16 +2,15 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterHealth;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.Outage;
+import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
-import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +26,18 @@ import picocli.CommandLine.Option;
             + " recover. If no server is reachable, waits 3 s unless --timeout is given.",
     footer = {"  skerry health", "  skerry health --json"})
 public final class HealthCommand extends Subcommand {
+
+  /// The counts are empty if the root group has no quorum.
+  private record Result(
+      HealthStatus status,
+      List<HealthProblem> problems,
+      Optional<Long> missingReplicas,
+      Optional<Long> inconsistent,
+      List<HealthNotice> activities,
+      List<HealthNotice> warnings,
+      List<DataMovement> movements,
+      Optional<Outage> outage) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -44,14 +55,15 @@ public final class HealthCommand extends Subcommand {
     if (json) {
       terminal()
           .json(
-              Json.object(
-                  "status", status,
-                  "problems", problems.stream().map(HealthCommand::json).toList(),
-                  "missingReplicas", report.map(HealthReport::missingReplicas),
-                  "inconsistent", report.map(HealthReport::inconsistent),
-                  "activities", json(report.map(HealthReport::activities).orElse(List.of())),
-                  "warnings", json(report.map(HealthReport::warnings).orElse(List.of())),
-                  "outage", outage.map(OutageOutput::new).map(OutageOutput::json)));
+              new Result(
+                  status,
+                  problems,
+                  report.map(HealthReport::missingReplicas),
+                  report.map(HealthReport::inconsistent),
+                  report.map(HealthReport::activities).orElse(List.of()),
+                  report.map(HealthReport::warnings).orElse(List.of()),
+                  report.map(HealthReport::movements).orElse(List.of()),
+                  outage));
     } else {
       printLine("status: " + status);
       report.ifPresent(this::printSummary);
@@ -59,42 +71,6 @@ public final class HealthCommand extends Subcommand {
       outage.ifPresent(it -> new OutageOutput(it).lines().forEach(this::printLine));
     }
     return status == HealthStatus.FAILED ? ExitCode.FAILED : ExitCode.DONE;
-  }
-
-  static Object json(HealthProblem problem) {
-    return Json.object(
-        "code",
-        problem.code(),
-        "subject",
-        json(problem.subject()),
-        "affected",
-        problem.affected().stream().map(HealthCommand::json).toList(),
-        "description",
-        problem.description(),
-        "automaticAction",
-        problem.automaticAction(),
-        "operatorAction",
-        problem.operatorAction());
-  }
-
-  private static Object json(Subject subject) {
-    return Json.object("kind", subject.kind(), "id", subject.id());
-  }
-
-  private static List<Object> json(List<HealthNotice> notices) {
-    return notices.stream()
-        .<Object>map(
-            it ->
-                Json.object(
-                    "code",
-                    it.code(),
-                    "subject",
-                    json(it.subject()),
-                    "affected",
-                    it.affected().stream().map(HealthCommand::json).toList(),
-                    "description",
-                    it.description()))
-        .toList();
   }
 
   private void printSummary(HealthReport report) {

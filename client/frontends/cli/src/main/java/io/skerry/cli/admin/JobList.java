@@ -1,14 +1,12 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,7 +24,7 @@ public final class JobList extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     List<BackgroundJob> jobs = cluster.jobs();
     if (json) {
-      terminal().json(jobs.stream().map(JobList::json).toList());
+      terminal().json(jobs);
       return;
     }
     Table table = new Table("JOB", "STATE", "DESCRIPTION");
@@ -36,15 +34,5 @@ public final class JobList extends AdminCommand {
 
   private static String state(Duration paused) {
     return paused.isZero() ? "enabled" : "paused for " + paused.plusMinutes(1).toMinutes() + " min";
-  }
-
-  private static Map<String, Object> json(BackgroundJob job) {
-    return Json.object(
-        "name",
-        job.name(),
-        "description",
-        job.description(),
-        "pausedSeconds",
-        job.pausedFor().toSeconds());
   }
 }

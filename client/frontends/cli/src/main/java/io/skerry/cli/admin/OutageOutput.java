@@ -3,7 +3,6 @@ package io.skerry.cli.admin;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -98,54 +96,5 @@ record OutageOutput(Outage outage) {
 
   private static long reachable(List<Server> servers) {
     return servers.stream().filter(Server::reachable).count();
-  }
-
-  Object json() {
-    List<Object> sites = new ArrayList<>();
-    sites()
-        .forEach(
-            (site, servers) ->
-                sites.add(Json.object("site", site, "reachable", reachable(servers) > 0)));
-    return Json.object(
-        "sites", sites,
-        "servers", outage.report().servers().stream().map(OutageOutput::serverJson).toList(),
-        "groups", outage.report().groups().stream().map(OutageOutput::groupJson).toList(),
-        "recovery", outage.recovery().stream().map(OutageOutput::optionJson).toList());
-  }
-
-  private static Object optionJson(RecoveryOption option) {
-    return Json.object(
-        "action", option.action(), "dataLoss", option.dataLoss(), "commands", option.commands());
-  }
-
-  private static Object serverJson(Server server) {
-    return Json.object(
-        "name", server.name(),
-        "role", server.role(),
-        "site", server.site(),
-        "address", server.address(),
-        "reachable", server.reachable(),
-        "failure", server.failure());
-  }
-
-  private static Object groupJson(Group group) {
-    return Json.object(
-        "group", group.group(),
-        "state", group.state().name().toLowerCase(Locale.ROOT).replace('_', '-'),
-        "voters", group.voters(),
-        "namespaces", group.namespaces(),
-        "replicas", group.replicas().stream().map(OutageOutput::replicaJson).toList());
-  }
-
-  private static Object replicaJson(Replica replica) {
-    return Json.object(
-        "server",
-        replica.server(),
-        "lastLogIndex",
-        replica.lastLogIndex(),
-        "logModifiedAt",
-        replica.logModifiedAt(),
-        "leaderContactSecondsAgo",
-        replica.leaderContactAgo().map(Duration::toSeconds));
   }
 }

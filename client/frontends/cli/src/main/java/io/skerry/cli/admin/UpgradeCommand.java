@@ -1,7 +1,6 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UpgradeStatus;
@@ -32,8 +31,7 @@ public final class UpgradeCommand extends AdminCommand {
 
   private void print(UpgradeStatus status) {
     if (json) {
-      terminal()
-          .json(Json.object("formatLevel", status.formatLevel(), "supported", status.supported()));
+      terminal().json(status);
       return;
     }
     Table table = new Table("SERVER", "SUPPORTS");

@@ -6,7 +6,6 @@ import io.skerry.cli.config.Operands;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
@@ -19,6 +18,27 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Runs one benchmark: connects, runs its phases in a temporary directory, prints the results and
 /// cleans up.
 final class BenchRun {
+
+  private record Result(
+      String command, String machine, List<PhaseResult> phases, long missingReplicas) {}
+
+  private record PhaseResult(
+      String op,
+      int threads,
+      long ops,
+      long bytesPerOp,
+      double seconds,
+      double rate,
+      double mbPerSecond,
+      double p50Micros,
+      double p99Micros,
+      long errors,
+      double clientCpuSeconds,
+      Optional<Double> serverCpuSeconds,
+      Optional<Double> cpuMicrosPerOp,
+      Optional<Double> cpuSecondsPerGibibyte,
+      double longestMicros) {}
+
   /// The phases of one benchmark.
   interface Phases {
     void run(BenchRun run) throws IOException, InterruptedException;
@@ -33,7 +53,7 @@ final class BenchRun {
   private final Skerry skerry;
   private final String dir;
   private final CpuClock clock;
-  private final List<Object> phases = new ArrayList<>();
+  private final List<PhaseResult> phases = new ArrayList<>();
   private final AtomicLong longestCallNanos = new AtomicLong();
   private long errors;
   private long missingReplicas;
@@ -181,22 +201,22 @@ final class BenchRun {
     Optional<Double> cpuMicrosPerOp = cpu.per(measured.operations() / MICROS);
     Optional<Double> perGibibyte = cpu.per(measured.operations() * bytes / GIB);
     phases.add(
-        Json.object(
-            "op", measured.name(),
-            "threads", measured.threads(),
-            "ops", measured.operations(),
-            "bytesPerOp", bytes,
-            "seconds", measured.seconds(),
-            "rate", measured.rate(),
-            "mbPerSecond", megabytes,
-            "p50Micros", measured.micros(0.5),
-            "p99Micros", measured.micros(0.99),
-            "errors", measured.errors(),
-            "clientCpuSeconds", cpu.client(),
-            "serverCpuSeconds", cpu.server(),
-            "cpuMicrosPerOp", cpuMicrosPerOp,
-            "cpuSecondsPerGibibyte", perGibibyte,
-            "longestMicros", longestMicros(measured)));
+        new PhaseResult(
+            measured.name(),
+            measured.threads(),
+            measured.operations(),
+            bytes,
+            measured.seconds(),
+            measured.rate(),
+            megabytes,
+            measured.micros(0.5),
+            measured.micros(0.99),
+            measured.errors(),
+            cpu.client(),
+            cpu.server(),
+            cpuMicrosPerOp,
+            perGibibyte,
+            longestMicros(measured)));
     if (!options.json()) {
       printLine(measured, megabytes, cpu, cpuMicrosPerOp, perGibibyte);
     }
@@ -282,17 +302,6 @@ final class BenchRun {
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"));
     String command = options.commandLine();
-    context
-        .terminal()
-        .json(
-            Json.object(
-                "command",
-                command,
-                "machine",
-                machine,
-                "phases",
-                phases,
-                "missingReplicas",
-                missingReplicas));
+    context.terminal().json(new Result(command, machine, phases, missingReplicas));
   }
 }

@@ -4,7 +4,6 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
@@ -15,6 +14,7 @@ import io.skerry.console.Console;
 import io.skerry.console.http.ListenAddress;
 import io.skerry.console.http.ServerCertificate;
 import io.skerry.console.http.Sessions;
+import io.skerry.json.Json;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.net.BindException;
@@ -44,6 +44,8 @@ public final class ConsoleCommand extends Subcommand {
   private static final String DEFAULT_HOST = "127.0.0.1";
   private static final int DEFAULT_PORT = 9480;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  private record Result(String url) {}
 
   @Option(
       names = "--listen",
@@ -155,7 +157,7 @@ public final class ConsoleCommand extends Subcommand {
   }
 
   private void print(URI url) {
-    printLine(json ? Json.text(Json.object("url", url.toString())) : url.toString());
+    printLine(json ? Json.text(new Result(url.toString())) : url.toString());
     terminal().flush();
   }
 }

@@ -1,6 +1,5 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterDescription;
@@ -11,16 +10,35 @@ import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalLayout.Description;
 import io.skerry.provision.local.LocalNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /// Formats the status of a local cluster as a table or as JSON.
 public final class StatusText {
   private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(5);
+
+  private record Status(
+      String cluster,
+      Path dir,
+      boolean standalone,
+      List<Server> nodes,
+      List<ClusterDescription.MetadataGroup> groups) {}
+
+  private record Server(
+      String name,
+      String role,
+      String site,
+      String rack,
+      String address,
+      Optional<Long> pid,
+      ServerProcess.State state,
+      boolean isolated,
+      Path data,
+      Path log) {}
 
   private final LocalCluster cluster;
   private final List<ServerProcess> processes;
@@ -42,50 +60,31 @@ public final class StatusText {
         metadataRunning || external ? cluster.describe(DESCRIBE_TIMEOUT) : Optional.empty();
   }
 
-  Map<String, Object> json() {
+  Record json() {
     LocalLayout layout = cluster.layout();
     Description local = layout.readOrFail();
-    List<Object> nodes = new ArrayList<>();
+    List<Server> nodes = new ArrayList<>();
     for (ServerProcess process : processes) {
       LocalNode node = process.node();
       nodes.add(
-          Json.object(
-              "node", node.name(),
-              "role", node.role().label(),
-              "site", node.site(),
-              "rack", node.rack(),
-              "address", node.address(),
-              "pid", process.pidFile().pid(),
-              "state", process.state(),
-              "isolated", isolated.contains(node.name()),
-              "data", layout.node(node.name()).resolve("data"),
-              "log", process.log()));
+          new Server(
+              node.name(),
+              node.role().label(),
+              node.site(),
+              node.rack(),
+              node.address(),
+              process.pidFile().pid(),
+              process.state(),
+              isolated.contains(node.name()),
+              layout.node(node.name()).resolve("data"),
+              process.log()));
     }
-    return Json.object(
-        "cluster",
+    return new Status(
         local.cluster(),
-        "dir",
         layout.dir(),
-        "standalone",
         local.standalone(),
-        "nodes",
         nodes,
-        "groups",
-        groups());
-  }
-
-  private List<Object> groups() {
-    List<Object> groups = new ArrayList<>();
-    for (ClusterDescription.MetadataGroup group :
-        description.map(ClusterDescription::groups).orElse(List.of())) {
-      groups.add(
-          Json.object(
-              "group", group.group(),
-              "leader", group.leader(),
-              "members", group.members(),
-              "appliedIndex", group.appliedIndex()));
-    }
-    return groups;
+        description.map(ClusterDescription::groups).orElse(List.of()));
   }
 
   public void print(Terminal terminal) {

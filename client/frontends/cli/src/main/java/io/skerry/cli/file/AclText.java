@@ -6,7 +6,6 @@ import io.skerry.client.AclEntry.Tag;
 import io.skerry.transfer.tree.AclChange.EntrySpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// Parses and formats ACL entries in `getfacl` and `setfacl` syntax, such as `user:bob:rw-`.
 final class AclText {
@@ -96,9 +95,5 @@ final class AclText {
     return ((permissions & 4) != 0 ? "r" : "-")
         + ((permissions & 2) != 0 ? "w" : "-")
         + ((permissions & 1) != 0 ? "x" : "-");
-  }
-
-  static String jsonName(Tag tag) {
-    return tag.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -3,7 +3,6 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -27,6 +26,8 @@ import picocli.CommandLine.Parameters;
 public final class ChecksumCommand extends PathCommand {
   private static final int BUFFER_BYTES = 256 * 1024;
   private static final int MAX_CONCURRENT_FILES = 16;
+
+  private record Checksum(String path, String sha256) {}
 
   @Option(
       names = {"-r", "-R", "--recursive"},
@@ -83,7 +84,7 @@ public final class ChecksumCommand extends PathCommand {
 
   private void report(String path, String digest) {
     if (json) {
-      printJson(Json.object("path", path, "sha256", digest));
+      printJson(new Checksum(path, digest));
     } else {
       printLine(digest + "  " + path);
     }

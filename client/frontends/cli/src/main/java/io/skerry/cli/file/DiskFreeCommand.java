@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileStatus;
@@ -16,7 +15,6 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,6 +25,9 @@ import picocli.CommandLine.Parameters;
     header = "Show capacity and free space.",
     footer = {"  skerry df -h", "  skerry df --json /demo"})
 public final class DiskFreeCommand extends PathCommand {
+
+  private record Result(String namespace, SpaceStatus space) {}
+
   @Option(
       names = {"-h", "--human-readable"},
       description = "Print human-readable sizes, such as 1.5G, instead of KiB.")
@@ -38,7 +39,7 @@ public final class DiskFreeCommand extends PathCommand {
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Namespaces (default: all).")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
+  private final List<Result> results = new ArrayList<>();
 
   @Override
   public Integer call() {
@@ -95,32 +96,7 @@ public final class DiskFreeCommand extends PathCommand {
     long capacity = space.contentCapacityBytes();
     long used = capacity - space.contentFreeBytes();
     long percent = capacity == 0 ? 0 : Math.ceilDiv(used * 100, capacity);
-    results.add(
-        Json.object(
-            "namespace",
-            namespace,
-            "capacityBytes",
-            space.capacityBytes(),
-            "usedBytes",
-            space.capacityBytes() - space.freeBytes(),
-            "freeBytes",
-            space.freeBytes(),
-            "contentCapacityBytes",
-            capacity,
-            "contentFreeBytes",
-            space.contentFreeBytes(),
-            "replicas",
-            space.replicas(),
-            "inodes",
-            space.inodes(),
-            "contentBytes",
-            space.contentBytes(),
-            "historyBytes",
-            space.historyBytes(),
-            "quotaBytes",
-            space.quotaBytes(),
-            "quotaInodes",
-            space.quotaInodes()));
+    results.add(new Result(namespace, space));
     table.row(
         '/' + namespace,
         size(capacity),

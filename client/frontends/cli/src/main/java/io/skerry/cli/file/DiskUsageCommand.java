@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -27,6 +26,9 @@ import picocli.CommandLine.Parameters;
     header = "Show the size of directory trees, excluding replication.",
     footer = {"  skerry du -sh /demo", "  skerry du -h /demo/photos"})
 public final class DiskUsageCommand extends PathCommand {
+
+  private record Result(String path, long bytes, long files, long allocatedBytes) {}
+
   @Option(
       names = {"-h", "--human-readable"},
       description = "Print human-readable sizes, such as 1.5M.")
@@ -176,16 +178,7 @@ public final class DiskUsageCommand extends PathCommand {
   private void print(String path, Usage usage) {
     long allocated = usage.blocks() * FileStatus.BLOCK_BYTES;
     if (json) {
-      printJson(
-          Json.object(
-              "path",
-              path,
-              "bytes",
-              usage.bytes(),
-              "files",
-              usage.files(),
-              "allocatedBytes",
-              allocated));
+      printJson(new Result(path, usage.bytes(), usage.files(), allocated));
       return;
     }
     long size = apparent || bytes ? usage.bytes() : allocated;

@@ -82,7 +82,7 @@ public final class FindCommand extends PathCommand {
             return;
           }
           if (json) {
-            printJson(StatusText.json(status));
+            printJson(status);
           } else {
             terminal().out().print(terminal().sanitize(status.path()) + (nul ? '\0' : '\n'));
           }

@@ -1,15 +1,12 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,6 +17,10 @@ import picocli.CommandLine.Parameters;
     header = "Show access control lists (ACLs).",
     footer = {"  skerry getfacl /demo/photos", "  skerry getfacl --json /demo/report.pdf"})
 public final class GetAclCommand extends PathCommand {
+
+  private record Result(
+      String path, String owner, String group, List<AclEntry> access, List<AclEntry> defaults) {}
+
   @Option(
       names = {"-R", "--recursive"},
       description = "Show directories and their contents recursively, except symbolic links.")
@@ -53,12 +54,8 @@ public final class GetAclCommand extends PathCommand {
     FileAcls acls = files.attributes().acl(path);
     if (json) {
       printJson(
-          Json.object(
-              "path", path,
-              "owner", acls.status().owner(),
-              "group", acls.status().group(),
-              "access", entries(acls.access()),
-              "default", entries(acls.defaults())));
+          new Result(
+              path, acls.status().owner(), acls.status().group(), acls.access(), acls.defaults()));
       return;
     }
     printLine("# file: " + path);
@@ -86,17 +83,5 @@ public final class GetAclCommand extends PathCommand {
             .fields(prefix + AclText.format(entry), "#effective:" + AclText.permissions(effective));
       }
     }
-  }
-
-  private static List<Map<String, Object>> entries(List<AclEntry> entries) {
-    List<Map<String, Object>> all = new ArrayList<>();
-    for (AclEntry entry : entries) {
-      all.add(
-          Json.object(
-              "tag", AclText.jsonName(entry.tag()),
-              "name", entry.name(),
-              "permissions", AclText.permissions(entry.permissions())));
-    }
-    return all;
   }
 }

@@ -2,12 +2,12 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.TaskResults;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
+import io.skerry.json.Json;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.tree.RowSpool;
 import java.io.IOException;
@@ -237,7 +237,7 @@ public final class ListCommand extends PathCommand {
 
     List<String> format(FileStatus entry, String name) {
       if (json) {
-        return List.of(Json.text(StatusText.json(entry)));
+        return List.of(Json.text(entry));
       }
       List<String> cells = new ArrayList<>();
       if (allocated) {

@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.client.FileStatus;
-import io.skerry.proto.types.FileType;
 import java.util.Locale;
 
 /// Formats file types and permission bits as `ls` and `stat` do.
@@ -54,23 +53,6 @@ public final class ModeText {
       case SOCKET -> "socket";
       case CHARACTER_DEVICE -> "character special file";
       case BLOCK_DEVICE -> "block special file";
-    };
-  }
-
-  /// Returns the type name used in JSON output.
-  public static String jsonType(FileStatus status) {
-    return jsonType(status.type());
-  }
-
-  public static String jsonType(FileType type) {
-    return switch (type) {
-      case REGULAR -> "file";
-      case DIRECTORY -> "directory";
-      case SYMBOLIC_LINK -> "link";
-      case FIFO -> "fifo";
-      case SOCKET -> "socket";
-      case CHARACTER_DEVICE -> "character-device";
-      case BLOCK_DEVICE -> "block-device";
     };
   }
 }

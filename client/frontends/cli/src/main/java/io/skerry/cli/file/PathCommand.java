@@ -7,18 +7,17 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.json.Json;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.tree.EntryErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
@@ -152,7 +151,7 @@ public abstract class PathCommand extends Subcommand {
   }
 
   /// Prints the next element of the array; see [#withJsonArray].
-  protected void printJson(Map<String, Object> element) {
+  protected void printJson(Record element) {
     printJsonText(Json.text(element));
   }
 

@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -11,7 +10,6 @@ import io.skerry.proto.settings.NamespaceSetting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +32,9 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin quota --space none /demo/projects/ice"
     })
 public final class QuotaCommand extends PathCommand {
+
+  private record Result(String path, DirectoryQuotaStatus quota) {}
+
   @Option(
       names = "--space",
       paramLabel = "SIZE",
@@ -55,7 +56,7 @@ public final class QuotaCommand extends PathCommand {
       description = "Directories, or paths inside them.")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
+  private final List<Result> results = new ArrayList<>();
 
   @Override
   public Integer call() {
@@ -72,7 +73,7 @@ public final class QuotaCommand extends PathCommand {
     }
     Optional<DirectoryQuotaStatus> quota = files.quotas().lookup(path.path());
     if (json) {
-      quota.ifPresent(status -> results.add(toJson(path, status)));
+      quota.ifPresent(status -> results.add(new Result(path.toString(), status)));
     } else {
       String message = quota.map(QuotaCommand::summary).orElse("no directory quota applies");
       printLine(path + ": " + message);
@@ -115,25 +116,5 @@ public final class QuotaCommand extends PathCommand {
         + (status.quotaInodes() == 0 ? "" : " of " + status.quotaInodes())
         + " inodes"
         + (status.scanning() ? " so far; quota scan in progress" : "");
-  }
-
-  private static Map<String, Object> toJson(RemotePath path, DirectoryQuotaStatus status) {
-    return Json.object(
-        "path",
-        path.toString(),
-        "directory",
-        status.name(),
-        "inode",
-        status.inode(),
-        "contentBytes",
-        status.contentBytes(),
-        "inodes",
-        status.inodes(),
-        "quotaBytes",
-        status.quotaBytes(),
-        "quotaInodes",
-        status.quotaInodes(),
-        "scanning",
-        status.scanning());
   }
 }

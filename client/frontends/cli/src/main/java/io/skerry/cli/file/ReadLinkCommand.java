@@ -2,12 +2,10 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,13 +16,16 @@ import picocli.CommandLine.Parameters;
     header = "Print the target of a symbolic link.",
     footer = "  skerry readlink /demo/latest.pdf")
 public final class ReadLinkCommand extends PathCommand {
+
+  private record Result(String path, String target) {}
+
   @Option(names = "--json", description = "Print a JSON array of {path, target}.")
   private boolean json;
 
   @Parameters(paramLabel = "LINK", arity = "1..*", description = "Symbolic links.")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
+  private final List<Result> results = new ArrayList<>();
 
   @Override
   public Integer call() {
@@ -42,7 +43,7 @@ public final class ReadLinkCommand extends PathCommand {
             .linkTarget()
             .orElseThrow(() -> CommandException.of(path + ": not a symbolic link"));
     if (json) {
-      results.add(Json.object("path", path.path(), "target", target));
+      results.add(new Result(path.path(), target));
     } else {
       printLine(target);
     }

@@ -3,7 +3,6 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
@@ -16,6 +15,8 @@ import picocli.CommandLine.Parameters;
 /// A command that adds or removes the shares of one directory.
 abstract class ShareChange extends PathCommand {
   private static final long PROGRESS_ENTRIES = 20_000;
+
+  private record Result(String path, String grantee, NamespaceRole role, ShareUpdate update) {}
 
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
@@ -70,15 +71,7 @@ abstract class ShareChange extends PathCommand {
   void print(
       String text, String directory, String grantee, NamespaceRole role, ShareUpdate update) {
     if (json) {
-      printJson(
-          Json.object(
-              "path", directory,
-              "grantee", grantee,
-              "access", ShareList.access(role),
-              "changed", update.changed(),
-              "opened", update.opened(),
-              "restricted", update.restricted(),
-              "unreadable", update.unreadable()));
+      printJson(new Result(directory, grantee, role, update));
     } else {
       printLine(text);
     }

@@ -4,7 +4,6 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.ShareStatus;
@@ -12,7 +11,6 @@ import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +39,7 @@ public final class ShareList extends Subcommand {
       List<ShareStatus> shares =
           skerry.files().shares().list(Operands.resolve(skerry.files(), selected).path());
       if (json) {
-        terminal().json(shares.stream().map(ShareList::json).toList());
+        terminal().json(shares);
       } else if (shares.isEmpty()) {
         terminal().note("no shares");
       } else {
@@ -67,14 +65,5 @@ public final class ShareList extends Subcommand {
       case READER -> "read";
       case WRITER, OWNER -> "write";
     };
-  }
-
-  private static Map<String, Object> json(ShareStatus share) {
-    return Json.object(
-        "namespace", share.namespace(),
-        "path", share.path().orElse(""),
-        "grantee", share.grantee(),
-        "access", access(share.role()),
-        "sharedBy", share.grantor());
   }
 }

@@ -52,7 +52,7 @@ public final class StatCommand extends PathCommand {
   private void show(FileSystem files, RemotePath path) throws IOException {
     FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.NO_FOLLOW);
     if (json) {
-      printJson(StatusText.json(status));
+      printJson(status);
     } else if (format.isPresent()) {
       terminal().out().print(formatted(format.get(), status) + '\n');
     } else {

@@ -1,6 +1,5 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// Formats file status as `ls -l` lines or as JSON.
 final class StatusText {
@@ -23,27 +21,6 @@ final class StatusText {
   private static final Duration HALF_YEAR = Duration.ofDays(182);
 
   private StatusText() {}
-
-  static Map<String, Object> json(FileStatus status) {
-    return Json.object(
-        "path", status.path(),
-        "name", status.name(),
-        "type", ModeText.jsonType(status),
-        "mode", ModeText.octal(status.mode()),
-        "owner", status.owner(),
-        "group", status.group(),
-        "uid", Integer.toUnsignedLong(status.uid()),
-        "gid", Integer.toUnsignedLong(status.gid()),
-        "size", status.size(),
-        "links", status.links(),
-        "atime", status.atime(),
-        "mtime", status.mtime(),
-        "ctime", status.ctime(),
-        "version", status.version(),
-        "versionId", status.versionId(),
-        "inode", status.inode(),
-        "linkTarget", status.linkTarget());
-  }
 
   /// Returns the columns of `ls -l` before the name: mode, links, owner, group, size and time.
   static List<String> columns(FileStatus status, boolean human) {

@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
@@ -10,8 +9,6 @@ import java.io.IOException;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,7 +67,7 @@ public final class TrashList extends PathCommand {
         return;
       }
       if (json) {
-        printJson(json(file));
+        printJson(file);
       } else {
         addRow(file);
       }
@@ -91,16 +88,5 @@ public final class TrashList extends PathCommand {
     if (++rows % ROWS_PER_BATCH == 0) {
       table.print(terminal());
     }
-  }
-
-  private static Map<String, Object> json(TrashedFile file) {
-    return Json.object(
-        "id", file.id(),
-        "path", file.path(),
-        "type", file.status().type().name().toLowerCase(Locale.ROOT),
-        "bytes", file.status().size(),
-        "removed", file.removedAt().toString(),
-        "removedBy", file.removedBy(),
-        "parentExists", file.parentExists());
   }
 }

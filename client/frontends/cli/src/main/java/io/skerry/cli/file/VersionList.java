@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
@@ -15,7 +14,6 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -74,7 +72,7 @@ public final class VersionList extends VersionSubcommand {
 
   private void printNames(List<VersionedName> names) {
     if (json) {
-      terminal().json(names.stream().map(VersionList::json).toList());
+      terminal().json(names);
       return;
     }
     Table table = new Table("CHANGED", "NAME", "");
@@ -89,7 +87,7 @@ public final class VersionList extends VersionSubcommand {
 
   private void printVersions(List<VersionStatus> history) {
     if (json) {
-      terminal().json(history.stream().map(VersionList::json).toList());
+      terminal().json(history);
       return;
     }
     Table table = new Table("ID", "TIME", "AUTHOR", "SIZE", "");
@@ -102,22 +100,5 @@ public final class VersionList extends VersionSubcommand {
           version.current() ? "(current)" : "");
     }
     table.print(terminal());
-  }
-
-  private static Map<String, Object> json(VersionStatus version) {
-    return Json.object(
-        "id", version.id(),
-        "time", version.time().toString(),
-        "author", version.author(),
-        "size", version.size(),
-        "current", version.current());
-  }
-
-  private static Map<String, Object> json(VersionedName entry) {
-    return Json.object(
-        "name", entry.name(),
-        "type", entry.directory() ? "directory" : "file",
-        "deleted", entry.deleted(),
-        "time", entry.time().toString());
   }
 }

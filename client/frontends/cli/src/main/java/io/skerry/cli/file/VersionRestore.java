@@ -1,6 +1,5 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileVersions;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -17,6 +16,9 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  skerry version restore /demo/notes.txt 17-2")
 public final class VersionRestore extends VersionSubcommand {
+
+  private record Result(String path, String id, String restored) {}
+
   @Option(names = "--json", description = "Print a JSON object with the new ID.")
   private boolean json;
 
@@ -27,7 +29,7 @@ public final class VersionRestore extends VersionSubcommand {
   void run(FileVersions versions, String path) throws IOException {
     String created = versions.restore(path, id).versionId();
     if (json) {
-      terminal().json(Json.object("path", path, "id", created, "restored", id));
+      terminal().json(new Result(path, created, id));
     } else {
       printLine(path + ": restored " + id + " as " + created);
     }

@@ -6,13 +6,13 @@ import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.json.Json;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public final class WatchCommand extends Subcommand {
     while (true) {
       List<ChangeEvent> events = next(feed, wait);
       for (ChangeEvent event : events) {
-        printLine(json ? json(event) : text(event));
+        printLine(json ? Json.text(event) : text(event));
         remaining--;
         if (remaining == 0) {
           return ExitCode.DONE;
@@ -150,25 +150,6 @@ public final class WatchCommand extends Subcommand {
         + String.format(Locale.ROOT, " %-10s ", kindName(event))
         + before
         + event.path();
-  }
-
-  private static String json(ChangeEvent event) {
-    ChangeEvent.Subject subject = event.subject();
-    return Json.text(
-        Json.object(
-            "event", kindName(event),
-            "path", event.path(),
-            "from", event.from().map(ChangeEvent.Origin::path),
-            "type", ModeText.jsonType(subject.type()),
-            "inode", subject.inode(),
-            "parent", subject.parent(),
-            "size", subject.size(),
-            "version", subject.version(),
-            "hasChildren", subject.hasChildren(),
-            "time", event.time(),
-            "principal", event.principal(),
-            "sequence", event.sequence(),
-            "cursor", event.cursor()));
   }
 
   private static String kindName(ChangeEvent event) {

@@ -1,10 +1,9 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.LinkConflictRules;
+import io.skerry.proto.types.MirrorConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
@@ -12,13 +11,15 @@ import io.skerry.mirror.MirrorHost;
 import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// An administrator's command on this cluster's side of one link.
 abstract class LinkSubcommand extends Subcommand {
+
+  private record Result(String name, String message, Optional<Record> details) {}
+
   @Option(
       names = "--namespace",
       paramLabel = "NAME",
@@ -82,13 +83,14 @@ abstract class LinkSubcommand extends Subcommand {
   }
 
   /// Prints a successful result.
-  ///
-  /// @param fields alternating names and values of further JSON fields
-  final int done(String message, Object... fields) {
+  final int done(String message) {
+    return done(message, Optional.empty());
+  }
+
+  /// Prints a successful result, with details that only JSON shows.
+  final int done(String message, Optional<Record> details) {
     if (json) {
-      Map<String, Object> result = Json.object("name", name, "message", message);
-      result.putAll(Json.object(fields));
-      terminal().json(result);
+      terminal().json(new Result(name, message, details));
     } else {
       List.of(message.split("\n")).forEach(this::printLine);
     }

@@ -2,7 +2,6 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.file.PathCommand;
 import io.skerry.cli.file.TreeVisitor;
-import io.skerry.cli.shell.Json;
 import io.skerry.sync.namespace.ConflictCopies;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +17,9 @@ import picocli.CommandLine.Parameters;
     description = "Walks the tree in this cluster. Needs only permission to list it.",
     footer = {"  skerry mirror conflicts /data"})
 final class MirrorConflicts extends PathCommand {
+
+  private record Conflict(String path, String copy) {}
+
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
@@ -40,7 +42,7 @@ final class MirrorConflicts extends PathCommand {
   private void print(String copy) {
     Optional<String> original = ConflictCopies.original(copy);
     if (original.isPresent() && json) {
-      printJson(Json.object("path", original.get(), "copy", copy));
+      printJson(new Conflict(original.get(), copy));
     } else if (original.isPresent()) {
       printLine(copy);
     }

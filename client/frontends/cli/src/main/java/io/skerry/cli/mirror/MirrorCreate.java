@@ -1,20 +1,19 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +35,8 @@ import picocli.CommandLine.Parameters;
     })
 final class MirrorCreate extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 65_536;
+
+  private record Result(MirrorLink link, Path directory, boolean existed) {}
 
   @Option(
       names = "--token",
@@ -132,10 +133,7 @@ final class MirrorCreate extends Subcommand {
   private void print(MirrorPairing.Result result) {
     MirrorLink link = result.link();
     if (json) {
-      Map<String, Object> object = LinkText.json(link);
-      object.putAll(
-          Json.object("directory", result.directory().path(), "existed", result.existed()));
-      terminal().json(object);
+      terminal().json(new Result(link, result.directory().path(), result.existed()));
       return;
     }
     printLine(

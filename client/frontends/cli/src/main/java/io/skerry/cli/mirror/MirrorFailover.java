@@ -1,12 +1,12 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -53,15 +53,6 @@ final class MirrorFailover extends LinkSubcommand {
         "keep clients away from the old primary; when it is back, run here: "
             + "skerry mirror failback "
             + link.name());
-    return done(
-        String.join("\n", lines),
-        "changed",
-        result.changed(),
-        "epoch",
-        result.epoch(),
-        "recoveryPoint",
-        result.recoveryPoint().map(time -> Json.object("time", time)),
-        "safetySnapshot",
-        result.safetySnapshot());
+    return done(String.join("\n", lines), Optional.of(result));
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.MirrorIdentity;
@@ -18,6 +17,9 @@ import picocli.CommandLine.Option;
     header = "List this cluster's links.",
     footer = {"  skerry mirror list", "  skerry mirror list --identities"})
 final class MirrorList extends Subcommand {
+
+  private record LinkedIdentity(MirrorIdentity identity, Optional<String> link) {}
+
   @Option(
       names = "--identities",
       description = "List the mirror identities and unused tokens instead.")
@@ -55,7 +57,7 @@ final class MirrorList extends Subcommand {
 
   private void printLinks(List<MirrorLink> links) {
     if (json) {
-      terminal().json(links.stream().map(LinkText::json).toList());
+      terminal().json(links);
       return;
     }
     Table table =
@@ -75,16 +77,7 @@ final class MirrorList extends Subcommand {
 
   private void printIdentities(List<MirrorIdentity> all, List<MirrorLink> links) {
     if (json) {
-      terminal()
-          .json(
-              all.stream()
-                  .map(
-                      it ->
-                          Json.object(
-                              "principal", it.principal(),
-                              "link", linkOf(it, links),
-                              "tokenExpires", it.tokenExpires()))
-                  .toList());
+      terminal().json(all.stream().map(it -> new LinkedIdentity(it, linkOf(it, links))).toList());
       return;
     }
     Table table = new Table("PRINCIPAL", "LINK", "TOKEN EXPIRES");

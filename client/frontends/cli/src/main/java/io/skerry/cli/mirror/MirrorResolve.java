@@ -4,10 +4,10 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.Skerry;
+import io.skerry.json.Json;
 import io.skerry.sync.namespace.ConflictCopies;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +22,9 @@ import picocli.CommandLine.Parameters;
     description = "Works in any cluster where you can change the files, also during a partition.",
     footer = {"  skerry mirror resolve /data/plan.conflict-paris-1a2b3c4d.txt --keep copy"})
 final class MirrorResolve extends Subcommand {
+
+  private record Result(String copy, String kept) {}
+
   @Option(
       names = "--keep",
       required = true,
@@ -47,7 +50,7 @@ final class MirrorResolve extends Subcommand {
     try (Skerry skerry = new Connections(context()).open(List.of(copy))) {
       kept = ConflictCopies.resolve(skerry.files(), copy.path(), choice);
     }
-    printLine(json ? Json.text(Json.object("copy", copy.path(), "kept", kept)) : "kept " + kept);
+    printLine(json ? Json.text(new Result(copy.path(), kept)) : "kept " + kept);
     return ExitCode.DONE;
   }
 }

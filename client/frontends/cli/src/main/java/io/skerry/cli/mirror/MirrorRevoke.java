@@ -1,9 +1,9 @@
 package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -19,6 +19,9 @@ import picocli.CommandLine.Parameters;
             + " create.",
     footer = {"  skerry mirror revoke data"})
 final class MirrorRevoke extends Subcommand {
+
+  private record Result(List<String> revoked) {}
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
@@ -44,7 +47,7 @@ final class MirrorRevoke extends Subcommand {
           }
           printLine(
               json
-                  ? Json.text(Json.object("revoked", principals))
+                  ? Json.text(new Result(principals))
                   : "revoked " + String.join(", ", principals));
         });
   }

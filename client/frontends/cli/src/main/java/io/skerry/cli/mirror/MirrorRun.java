@@ -4,9 +4,9 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.json.Json;
 import io.skerry.mirror.MirrorHost;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,6 +30,10 @@ import picocli.CommandLine.Parameters;
             + " for this command, systemd/skerry-mirror.service.",
     footer = {"  skerry mirror run", "  skerry mirror run data --once"})
 final class MirrorRun extends Subcommand {
+
+  /// @param report present after a round of `--once`
+  private record Event(Instant time, String name, String message, Optional<SyncReport> report) {}
+
   @Option(
       names = "--once",
       description = "Run one round of each link; exit with 1 unless all are complete.")
@@ -84,12 +88,7 @@ final class MirrorRun extends Subcommand {
         log(
             link,
             "round complete: %d changes, %s".formatted(changes, Quantity.formatSize(bytes)),
-            "changes",
-            changes,
-            "bytes",
-            bytes,
-            "conflicts",
-            report.conflicts());
+            Optional.of(report));
       } catch (IOException e) {
         terminal().error(link + ": " + FailureReason.describe(e));
         exitCode = ExitCode.FAILED;
@@ -98,10 +97,13 @@ final class MirrorRun extends Subcommand {
     return exitCode;
   }
 
-  private synchronized void log(String link, String message, Object... fields) {
-    String time = LinkText.time(Instant.now());
-    Map<String, Object> event = Json.object("time", time, "name", link, "message", message);
-    event.putAll(Json.object(fields));
-    terminal().step(json ? Json.text(event) : time + " " + link + ": " + message);
+  private void log(String link, String message) {
+    log(link, message, Optional.empty());
+  }
+
+  private synchronized void log(String link, String message, Optional<SyncReport> report) {
+    Event event = new Event(Instant.now(), link, message, report);
+    terminal()
+        .step(json ? Json.text(event) : LinkText.time(event.time()) + " " + link + ": " + message);
   }
 }

@@ -1,9 +1,9 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.proto.types.MirrorConfig;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

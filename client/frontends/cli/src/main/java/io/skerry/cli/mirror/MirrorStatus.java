@@ -1,11 +1,11 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
 import java.io.IOException;
 import java.util.List;
@@ -37,7 +37,7 @@ final class MirrorStatus extends Subcommand {
           List<MirrorLink> all = cluster.mirrors().list();
           List<MirrorLink> links = name.map(it -> LinkSubcommand.named(it, all)).orElse(all);
           if (json) {
-            terminal().json(links.stream().map(LinkText::json).toList());
+            terminal().json(links);
           } else if (links.isEmpty()) {
             printLine("no links; see: skerry mirror create --help");
           } else {

@@ -2,7 +2,6 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
@@ -21,6 +20,9 @@ import picocli.CommandLine.Parameters;
             + " missing. The holder of the token can read and change all files in the namespace.",
     footer = {"  skerry mirror token data >token"})
 final class MirrorTokenCommand extends Subcommand {
+
+  private record Result(String token, String namespace, Duration ttl) {}
+
   @Option(names = "--ttl", paramLabel = "DURATION", description = "Token lifetime (default: 1h).")
   private Optional<String> ttl = Optional.empty();
 
@@ -44,15 +46,7 @@ final class MirrorTokenCommand extends Subcommand {
           Namespaces.createIfMissing(cluster, namespace, terminal());
           String token = cluster.mirrors().createToken(namespace, lifetime);
           if (json) {
-            terminal()
-                .json(
-                    Json.object(
-                        "token",
-                        token,
-                        "namespace",
-                        namespace,
-                        "ttlSeconds",
-                        lifetime.toSeconds()));
+            terminal().json(new Result(token, namespace, lifetime));
           } else {
             terminal().step(token);
             terminal()

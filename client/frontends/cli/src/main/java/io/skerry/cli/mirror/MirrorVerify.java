@@ -8,6 +8,7 @@ import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,16 +32,7 @@ final class MirrorVerify extends LinkSubcommand {
     lines.add(
         "compared %d files (%s): %d divergent"
             .formatted(result.files(), Quantity.formatSize(result.bytes()), result.divergent()));
-    done(
-        String.join("\n", lines),
-        "files",
-        result.files(),
-        "bytes",
-        result.bytes(),
-        "divergent",
-        result.divergent(),
-        "divergentPaths",
-        result.paths());
+    done(String.join("\n", lines), Optional.of(result));
     return result.divergent() == 0 ? ExitCode.DONE : ExitCode.FAILED;
   }
 }

@@ -4,11 +4,11 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.SiteReplicasFormat;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.json.Json;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.provision.launch.MetadataTool;
@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -43,6 +42,18 @@ import picocli.CommandLine.Option;
 public final class NodeSimulate extends Subcommand {
   private static final int MAX_NODES = 20_000;
   private static final int REPLICAS = 3;
+
+  /// The input of the server's simulation tool.
+  ///
+  /// @param replicas empty if `sites` determines it
+  record Spec(
+      long contentBytes,
+      String output,
+      List<Entry> nodes,
+      Optional<Integer> replicas,
+      Optional<String> sites) {}
+
+  record Entry(String name, String site, String rack, long capacityBytes, String change) {}
 
   @Option(
       names = "--add",
@@ -118,7 +129,7 @@ public final class NodeSimulate extends Subcommand {
   }
 
   /// Builds the input of the metadata server's `simulate` command.
-  Map<String, Object> spec() throws IOException {
+  Spec spec() throws IOException {
     if (nodes < 0 || nodes > MAX_NODES || add < 0 || add > MAX_NODES) {
       throw CommandException.usage("--nodes and --add must be between 0 and " + MAX_NODES);
     }
@@ -177,10 +188,9 @@ public final class NodeSimulate extends Subcommand {
         .toList();
   }
 
-  private Map<String, Object> spec(List<SimulatedNode> eligible, SiteReplicas constraint)
-      throws CommandException {
+  private Spec spec(List<SimulatedNode> eligible, SiteReplicas constraint) throws CommandException {
     Set<String> toDrain = new HashSet<>(drain);
-    List<Map<String, Object>> all = new ArrayList<>();
+    List<Entry> all = new ArrayList<>();
     for (SimulatedNode node : eligible) {
       all.add(entry(node, toDrain.remove(node.name()) ? "drained" : "none"));
     }
@@ -200,19 +210,16 @@ public final class NodeSimulate extends Subcommand {
     }
     int replicaCount =
         constraint.isUnconstrained() ? replicas.orElse(REPLICAS) : constraint.replicaSites().size();
-    Map<String, Object> spec =
-        Json.object(
-            "contentBytes",
-            eligible.stream().mapToLong(SimulatedNode::used).sum() / replicaCount,
-            "output",
-            json ? "json" : "table",
-            "nodes",
-            all);
-    spec.putAll(
-        constraint.isUnconstrained()
-            ? Json.object("replicas", replicaCount)
-            : Json.object("sites", constraint));
-    return spec;
+    return new Spec(
+        eligible.stream().mapToLong(SimulatedNode::used).sum() / replicaCount,
+        json ? "json" : "table",
+        all,
+        constraint.isUnconstrained() ? Optional.of(replicaCount) : Optional.empty(),
+        constraint.isUnconstrained() ? Optional.empty() : Optional.of(constraint.toString()));
+  }
+
+  private static Entry entry(SimulatedNode node, String change) {
+    return new Entry(node.name(), node.site(), node.rack(), node.capacity(), change);
   }
 
   /// Returns templates for the added nodes, located at the site and rack that `--site` names, if
@@ -243,14 +250,5 @@ public final class NodeSimulate extends Subcommand {
                         template.capacity(),
                         0))
             .toList();
-  }
-
-  private static Map<String, Object> entry(SimulatedNode node, String change) {
-    return Json.object(
-        "name", node.name(),
-        "site", node.site(),
-        "rack", node.rack(),
-        "capacityBytes", node.capacity(),
-        "change", change);
   }
 }

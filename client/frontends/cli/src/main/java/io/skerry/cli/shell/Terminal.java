@@ -1,6 +1,7 @@
 package io.skerry.cli.shell;
 
 import io.skerry.client.spi.ControlCharacters;
+import io.skerry.json.Json;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;

@@ -2,10 +2,10 @@ package io.skerry.cli.snapshot;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.json.Json;
 import io.skerry.transfer.restore.RestoreListener;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,6 +19,22 @@ import me.tongfei.progressbar.ProgressBarStyle;
 /// Prints the progress, errors and summary of a restore. Thread-safe.
 final class RestoreReport implements RestoreListener, AutoCloseable {
   private static final int MAX_RECORDED_PROBLEMS = 1_000;
+
+  private record Summary(
+      String path,
+      String snapshot,
+      Optional<String> safetySnapshot,
+      boolean dryRun,
+      long created,
+      long replaced,
+      long updated,
+      long deleted,
+      long unchanged,
+      long conflicts,
+      long failures,
+      List<String> problems) {}
+
+  private record Entry(Action action, String path) {}
 
   private final Terminal terminal;
   private final boolean dryRun;
@@ -66,7 +82,7 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
     String verb = action.name().toLowerCase(Locale.ROOT);
     if (json) {
       terminal.out().print(jsonStarted ? "," : "{\"entries\":[");
-      terminal.out().print(terminal.sanitize(Json.text(Json.object("action", verb, "path", path))));
+      terminal.out().print(terminal.sanitize(Json.text(new Entry(action, path))));
       jsonStarted = true;
     } else {
       terminal.line("%-7s %s".formatted(verb, path));
@@ -99,19 +115,19 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
     if (json) {
       String totals =
           Json.text(
-              Json.object(
-                  "path", path,
-                  "snapshot", snapshot,
-                  "safetySnapshot", safetyName,
-                  "dryRun", dryRun,
-                  "created", count(Action.CREATE),
-                  "replaced", count(Action.REPLACE),
-                  "updated", count(Action.UPDATE),
-                  "deleted", count(Action.DELETE),
-                  "unchanged", count(Action.UNCHANGED),
-                  "conflicts", conflicts,
-                  "failures", failures,
-                  "problems", problems));
+              new Summary(
+                  path,
+                  snapshot,
+                  safetyName,
+                  dryRun,
+                  count(Action.CREATE),
+                  count(Action.REPLACE),
+                  count(Action.UPDATE),
+                  count(Action.DELETE),
+                  count(Action.UNCHANGED),
+                  conflicts,
+                  failures,
+                  problems));
       terminal.line(
           dryRun ? (jsonStarted ? "]," : "{\"entries\":[],") + totals.substring(1) : totals);
     } else {

@@ -26,7 +26,7 @@ public final class SnapshotCreate extends SnapshotSubcommand {
     RawArguments.requireUtf8(name);
     SnapshotStatus snapshot = files.snapshots().create(namespace, name);
     if (json) {
-      terminal().json(SnapshotList.json(snapshot));
+      terminal().json(snapshot);
     } else {
       printLine("created snapshot " + snapshot.path());
     }

@@ -1,6 +1,5 @@
 package io.skerry.cli.snapshot;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -14,6 +13,9 @@ import picocli.CommandLine.Parameters;
     description = {"Cannot be undone. Its space is reclaimed in the background."},
     footer = {"  skerry snapshot delete demo before-upgrade"})
 public final class SnapshotDelete extends SnapshotSubcommand {
+
+  private record Result(String namespace, String name) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -24,7 +26,7 @@ public final class SnapshotDelete extends SnapshotSubcommand {
   void run(FileSystem files, String namespace) throws IOException {
     files.snapshots().delete(namespace, name);
     if (json) {
-      terminal().json(Json.object("namespace", namespace, "name", name));
+      terminal().json(new Result(namespace, name));
     } else {
       printLine("deleted snapshot " + name + " of /" + namespace);
     }

@@ -1,9 +1,8 @@
 package io.skerry.cli.snapshot;
 
-import io.skerry.cli.file.ModeText;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.FileSystem;
 import io.skerry.client.SnapshotDiff;
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,14 +43,7 @@ public final class SnapshotDiffCommand extends SnapshotSubcommand {
       SnapshotDiff.Change change = diff.next();
       String kind = change.kind().name().toLowerCase(Locale.ROOT);
       if (json) {
-        String text =
-            Json.text(
-                Json.object(
-                    "change", kind,
-                    "path", change.path(),
-                    "from", change.from(),
-                    "type", ModeText.jsonType(change.type()),
-                    "dataChanged", change.dataChanged()));
+        String text = Json.text(change);
         terminal().out().print((first ? "[" : ",") + terminal().sanitize(text));
       } else {
         printLine(

@@ -1,6 +1,5 @@
 package io.skerry.cli.snapshot;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,7 +25,7 @@ public final class SnapshotList extends SnapshotSubcommand {
   void run(FileSystem files, String namespace) throws IOException {
     List<SnapshotStatus> snapshots = files.snapshots().list(namespace);
     if (json) {
-      terminal().json(snapshots.stream().map(SnapshotList::json).toList());
+      terminal().json(snapshots);
       return;
     }
     Table table = new Table("NAME", "CREATED", "BY", "LOCKED UNTIL");
@@ -43,25 +41,5 @@ public final class SnapshotList extends SnapshotSubcommand {
     }
     table.print(terminal());
     printLine("history size: " + Quantity.formatBytes(files.space(namespace).historyBytes()));
-  }
-
-  static Map<String, Object> json(SnapshotStatus snapshot) {
-    return Json.object(
-        "namespace",
-        snapshot.namespace(),
-        "name",
-        snapshot.name(),
-        "path",
-        snapshot.path(),
-        "generation",
-        snapshot.generation(),
-        "created",
-        snapshot.created().toString(),
-        "creator",
-        snapshot.creator(),
-        "schedule",
-        snapshot.schedule(),
-        "lockedUntil",
-        snapshot.lockedUntil().map(Instant::toString));
   }
 }

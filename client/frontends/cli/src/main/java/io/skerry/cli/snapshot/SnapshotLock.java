@@ -1,7 +1,6 @@
 package io.skerry.cli.snapshot;
 
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
@@ -25,6 +24,9 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin snapshot lock demo release-1 --until 2035-01-01"
     })
 public final class SnapshotLock extends SnapshotSubcommand {
+
+  private record Result(String namespace, String name, Instant lockedUntil) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -43,8 +45,7 @@ public final class SnapshotLock extends SnapshotSubcommand {
     Instant end = end();
     files.snapshots().lock(namespace, name, end);
     if (json) {
-      terminal()
-          .json(Json.object("namespace", namespace, "name", name, "lockedUntil", end.toString()));
+      terminal().json(new Result(namespace, name, end));
     } else {
       printLine("locked snapshot " + name + " of /" + namespace + " until " + end);
     }

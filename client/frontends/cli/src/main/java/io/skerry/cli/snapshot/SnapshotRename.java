@@ -1,6 +1,5 @@
 package io.skerry.cli.snapshot;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.RawArguments;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
@@ -15,6 +14,9 @@ import picocli.CommandLine.Parameters;
     description = {"A renamed scheduled snapshot is kept until you delete it."},
     footer = {"  skerry snapshot rename demo before-upgrade release-1"})
 public final class SnapshotRename extends SnapshotSubcommand {
+
+  private record Result(String namespace, String name) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -29,7 +31,7 @@ public final class SnapshotRename extends SnapshotSubcommand {
     RawArguments.requireUtf8(newName);
     files.snapshots().rename(namespace, name, newName);
     if (json) {
-      terminal().json(Json.object("namespace", namespace, "name", newName));
+      terminal().json(new Result(namespace, newName));
     } else {
       printLine("renamed snapshot " + name + " of /" + namespace + " to " + newName);
     }

@@ -1,7 +1,7 @@
 package io.skerry.cli.support;
 
 import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.Json;
+import io.skerry.json.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -29,6 +29,9 @@ import java.util.zip.ZipOutputStream;
 /// Collects the entries of an archive concurrently. An entry that fails or times out is listed in
 /// the manifest instead. Not thread-safe.
 final class Bundle implements AutoCloseable {
+
+  private record Manifest(Instant created, List<String> collected, Map<String, String> missing) {}
+
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Future<String>> pending = new TreeMap<>();
   private final Map<String, String> missing = new TreeMap<>();
@@ -51,14 +54,7 @@ final class Bundle implements AutoCloseable {
   /// @return why each missing entry could not be collected
   Map<String, String> write(Path file, Duration timeout) throws IOException, InterruptedException {
     Map<String, String> entries = awaitEntries(timeout);
-    Object manifest =
-        Json.object(
-            "created",
-            Instant.now(),
-            "collected",
-            List.copyOf(entries.keySet()),
-            "missing",
-            missing);
+    Manifest manifest = new Manifest(Instant.now(), List.copyOf(entries.keySet()), missing);
     entries.put("manifest.json", Json.text(manifest) + '\n');
     var channel =
         Files.newByteChannel(

@@ -1,12 +1,12 @@
 package io.skerry.cli.support;
 
 import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.Json;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.json.Json;
 import io.skerry.provision.ServerRole;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
@@ -22,6 +22,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,8 +49,8 @@ record HostCollector(Bundle bundle, Duration timeout) {
           "/etc/os-release", "/proc/meminfo", "/proc/loadavg", "/proc/uptime", "/proc/diskstats");
 
   void addSystem() {
-    Map<String, Object> facts =
-        Json.object("processors", Runtime.getRuntime().availableProcessors());
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("processors", Runtime.getRuntime().availableProcessors());
     PROPERTIES.forEach(name -> facts.put(name, System.getProperty(name, "")));
     bundle.add("host/system.json", () -> Json.text(facts));
     SYSTEM_FILES.stream()

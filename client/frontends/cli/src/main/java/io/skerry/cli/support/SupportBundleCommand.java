@@ -3,7 +3,6 @@ package io.skerry.cli.support;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.config.LocalClusterFile;
 import java.io.IOException;
@@ -39,6 +38,8 @@ import picocli.CommandLine.Parameters;
 public final class SupportBundleCommand extends Subcommand {
   private static final Path INSTALLED = Path.of("/var/lib/skerry");
   private static final int TIMEOUT_SECONDS = 10;
+
+  private record Result(Path file, long bytes, Map<String, String> missing) {}
 
   private final ToIntBiFunction<CommandContext, String[]> runner;
 
@@ -79,7 +80,7 @@ public final class SupportBundleCommand extends Subcommand {
       missing = bundle.write(target, timeout.multipliedBy(2));
     }
     if (json) {
-      terminal().json(Json.object("file", target, "bytes", Files.size(target), "missing", missing));
+      terminal().json(new Result(target, Files.size(target), missing));
     } else {
       missing.forEach((name, reason) -> terminal().note("not collected: " + name + ": " + reason));
       printLine(

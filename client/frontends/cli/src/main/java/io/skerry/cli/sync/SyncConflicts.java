@@ -28,7 +28,7 @@ public final class SyncConflicts extends FolderSubcommand {
 
   private int print(List<Conflict> conflicts) {
     if (json) {
-      terminal().json(conflicts.stream().map(SyncJson::json).toList());
+      terminal().json(conflicts);
     } else if (conflicts.isEmpty()) {
       terminal().note("no conflicts");
     } else {

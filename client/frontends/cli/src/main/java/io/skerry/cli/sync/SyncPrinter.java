@@ -1,10 +1,11 @@
 package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.cli.transfer.Progress;
+import io.skerry.json.Json;
 import io.skerry.sync.Conflict;
+import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.SyncStatus;
@@ -13,11 +14,29 @@ import io.skerry.syncdaemon.folder.SyncText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the progress, problems and summaries of a foreground sync. Thread-safe.
 final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
+
+  /// @param changes present if the user asked for each change
+  private record Pass(
+      String event,
+      boolean complete,
+      long bytesUploaded,
+      long bytesDownloaded,
+      long conflicts,
+      long merged,
+      long ignored,
+      SyncReport.Totals uploaded,
+      SyncReport.Totals downloaded,
+      List<Problem> problems,
+      boolean dryRun,
+      Optional<List<Change>> changes) {}
+
+  private record Event(String event, String message) {}
+
   /// @param itemize whether to print each change
   record Format(boolean json, boolean quiet, boolean itemize, boolean dryRun) {}
 
@@ -96,11 +115,20 @@ final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
 
   private void printSummary(SyncReport report) {
     if (format.json()) {
-      Map<String, Object> summary = SyncJson.json(report);
-      summary.put("dryRun", format.dryRun());
-      if (format.itemize()) {
-        summary.put("changes", changes.stream().map(SyncJson::json).toList());
-      }
+      Pass summary =
+          new Pass(
+              "pass",
+              report.isComplete(),
+              report.uploaded().bytes(),
+              report.downloaded().bytes(),
+              report.conflicts(),
+              report.merged(),
+              report.ignored(),
+              report.uploaded(),
+              report.downloaded(),
+              report.problems(),
+              format.dryRun(),
+              format.itemize() ? Optional.of(changes) : Optional.empty());
       terminal.step(Json.text(summary));
     } else if (!format.quiet()) {
       terminal.step(SyncText.summary(report) + (format.dryRun() ? " (dry run)" : ""));
@@ -133,7 +161,7 @@ final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
   private void event(String name, String message) {
     notice(message);
     if (format.json()) {
-      terminal.step(Json.text(Json.object("event", name, "message", message)));
+      terminal.step(Json.text(new Event(name, message)));
     }
   }
 

@@ -3,7 +3,6 @@ package io.skerry.cli.sync;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.sync.Problem;
@@ -74,14 +73,7 @@ public final class SyncVerify extends FolderSubcommand {
   private int print(Verification result, Terminal terminal) {
     List<Problem> differences = result.differences();
     if (json) {
-      terminal.json(
-          Json.object(
-              "files",
-              result.files(),
-              "bytes",
-              result.bytes(),
-              "differences",
-              differences.stream().map(SyncJson::json).toList()));
+      terminal.json(result);
     } else {
       differences.forEach(difference -> terminal.line(SyncText.describe(difference)));
       terminal.line(

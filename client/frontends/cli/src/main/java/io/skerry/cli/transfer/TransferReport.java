@@ -1,12 +1,12 @@
 package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.TreeClone;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.stats.TransferStatistics;
+import io.skerry.json.Json;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.TransferListener;
@@ -14,7 +14,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -22,6 +21,22 @@ import java.util.function.Consumer;
 /// Prints the progress, errors and summary of a transfer. Thread-safe.
 final class TransferReport implements TransferListener {
   private static final int MAX_RECORDED_MESSAGES = 1000;
+
+  private record Summary(
+      long files,
+      long directories,
+      long links,
+      long skipped,
+      long bytes,
+      double seconds,
+      long hedgedReads,
+      long problemCount,
+      List<String> problems,
+      List<String> warnings,
+      List<TransferStatistics.NodeTransfer> nodes,
+      Optional<String> versionId) {}
+
+  private record Entry(String source, String target) {}
 
   private final Terminal terminal;
   private final TransferOptions options;
@@ -88,9 +103,7 @@ final class TransferReport implements TransferListener {
     }
     if (options.printsEntries() && options.json) {
       terminal.out().print(jsonStarted ? "," : "{\"entries\":[");
-      terminal
-          .out()
-          .print(terminal.sanitize(Json.text(Json.object("source", source, "target", target))));
+      terminal.out().print(terminal.sanitize(Json.text(new Entry(source, target))));
       jsonStarted = true;
     } else if (options.printsEntries()) {
       terminal.step("'" + source + "' -> '" + target + '\'');
@@ -138,7 +151,7 @@ final class TransferReport implements TransferListener {
     double seconds = (System.nanoTime() - start) / 1e9;
     if (options.json) {
       String opening = jsonStarted ? "]," : options.printsEntries() ? "{\"entries\":[]," : "{";
-      terminal.line(opening + Json.text(json(statistics, seconds)).substring(1));
+      terminal.line(opening + Json.text(summary(statistics, seconds)).substring(1));
       return;
     }
     if (options.quiet) {
@@ -189,30 +202,19 @@ final class TransferReport implements TransferListener {
     return number + " " + (number == 1 ? singular : plural);
   }
 
-  private Object json(TransferStatistics statistics, double seconds) {
-    List<Object> nodes = new ArrayList<>();
-    for (TransferStatistics.NodeTransfer node : statistics.nodes()) {
-      nodes.add(
-          Json.object(
-              "node", node.name(),
-              "site", node.site(),
-              "bytesRead", node.bytesRead(),
-              "bytesWritten", node.bytesWritten()));
-    }
-    Map<String, Object> summary =
-        Json.object(
-            "files", files,
-            "directories", directories,
-            "links", links,
-            "skipped", skipped,
-            "bytes", bytes,
-            "seconds", seconds,
-            "hedgedReads", statistics.hedgedReads(),
-            "problemCount", problemCount,
-            "problems", problems,
-            "warnings", warnings,
-            "nodes", nodes);
-    versionId.ifPresent(id -> summary.put("versionId", id));
-    return summary;
+  private Summary summary(TransferStatistics statistics, double seconds) {
+    return new Summary(
+        files,
+        directories,
+        links,
+        skipped,
+        bytes,
+        seconds,
+        statistics.hedgedReads(),
+        problemCount,
+        problems,
+        warnings,
+        statistics.nodes(),
+        versionId);
   }
 }

@@ -8,7 +8,6 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +16,7 @@ import picocli.CommandLine;
 /// Tests the planner input that `skerry node simulate` builds. Nodes s1 to s6 are assigned
 /// round-robin to three sites.
 class NodeSimulateTest {
-  private static Map<String, Object> spec(String options) throws IOException {
+  private static NodeSimulate.Spec spec(String options) throws IOException {
     CommandContext context = CommandContext.ofProcess();
     NodeSimulate command = new NodeSimulate();
     command.setContext(context);
@@ -29,10 +28,10 @@ class NodeSimulateTest {
 
   @Test
   void countsOnlyDataAtConstrainedSites() throws IOException {
-    Map<String, Object> spec = spec("--site-replicas site1=2,site3=1");
+    NodeSimulate.Spec spec = spec("--site-replicas site1=2,site3=1");
 
-    assertEquals("site1=2,site3=1", String.valueOf(spec.get("sites")));
-    assertEquals(4L * 600 / 3, spec.get("contentBytes"));
+    assertEquals("site1=2,site3=1", spec.sites().orElseThrow());
+    assertEquals(4L * 600 / 3, spec.contentBytes());
   }
 
   @ParameterizedTest
@@ -44,12 +43,10 @@ class NodeSimulateTest {
   })
   void addsNodesAtRequestedLocations(String options, String locations) throws IOException {
     List<String> added =
-        ((List<?>) spec(options).getOrDefault("nodes", List.of()))
-            .stream()
-                .map(node -> (Map<?, ?>) node)
-                .filter(node -> "added".equals(node.get("change")))
-                .map(node -> node.get("site") + "/" + node.get("rack"))
-                .toList();
+        spec(options).nodes().stream()
+            .filter(node -> "added".equals(node.change()))
+            .map(node -> node.site() + "/" + node.rack())
+            .toList();
 
     assertEquals(locations, String.join(" ", added));
   }

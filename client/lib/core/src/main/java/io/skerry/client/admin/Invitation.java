@@ -2,6 +2,7 @@ package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.Spelling;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.JoinToken;
@@ -28,7 +29,8 @@ public record Invitation(
     List<String> addedTo,
     List<NewGroup> newGroups,
     String token,
-    Instant expires) {
+    Instant expires)
+    implements Secret {
 
   /// A group that did not exist.
   ///

@@ -1,17 +1,15 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.MirrorConfig;
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
-import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Peer;
-import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.proto.types.MirrorConfig.Request;
-import io.skerry.proto.types.Labeled;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /// One side of a mirror link. The `with` methods prepare a change for [Mirrors#update]. Immutable.
@@ -147,6 +145,7 @@ public record MirrorLink(
   }
 
   private MirrorLink with(MirrorConfig changed) {
-    return new MirrorLink(namespace, id, name, revision, changed, promoted, held, recoveryPoint, status);
+    return new MirrorLink(
+        namespace, id, name, revision, changed, promoted, held, recoveryPoint, status);
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.types.MirrorConfig;
+
 /// Describes one side of a new mirror link. Immutable.
 ///
 /// @param id the same on both sides: 1 to 64 ASCII letters, digits, dots, hyphens or underscores

@@ -1,8 +1,8 @@
 package io.skerry.client.admin;
 
-import io.skerry.proto.types.MirrorReport;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.health.AsyncSiteStatus;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.skerry.client.admin;
 
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.SyncJobStatus;
 import java.util.List;
 
 /// The cluster's record of sync jobs, which shows operators the overdue ones. It does not control

@@ -1,6 +1,7 @@
 package io.skerry.client.auth;
 
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Secret;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,8 @@ public record JoinedIdentity(
     String privateKey,
     String ca,
     List<String> metadataServers,
-    Optional<BootstrapConfig> bootstrap) {
+    Optional<BootstrapConfig> bootstrap)
+    implements Secret {
   /// The cluster-wide configuration that a new metadata server needs.
   ///
   /// @param servers the existing metadata servers

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Secret;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
@@ -27,7 +28,8 @@ record TokenCertificate(
     List<String> servers,
     Duration ttl,
     Instant tokenExpiresAt,
-    boolean last) {
+    boolean last)
+    implements Secret {
   /// Requests a certificate. A token can be exchanged any number of times.
   ///
   /// @throws SkerryException TOKEN_REFUSED if the token is expired or revoked; UNAVAILABLE if no

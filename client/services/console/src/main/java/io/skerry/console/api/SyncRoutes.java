@@ -5,12 +5,10 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.console.http.Routes;
 import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /// The API of the Sync and mirrors page.
 public final class SyncRoutes {
-  record Mirror(MirrorLink link, String state) {}
 
   record Side(String namespace, String id) {}
 
@@ -26,19 +24,13 @@ public final class SyncRoutes {
   public void register(Routes routes) {
     routes.get("/api/sync-jobs", _ -> skerry.cluster().syncJobs().list());
     routes.action("/api/sync-jobs/forget", call -> forget(call.json(JobKey.class)));
-    routes.get("/api/mirrors", _ -> mirrors());
+    routes.get("/api/mirrors", _ -> skerry.cluster().mirrors().list());
     routes.action("/api/mirrors/pause", call -> operations(call.json(Side.class)).pause());
     routes.action("/api/mirrors/resume", call -> operations(call.json(Side.class)).resume());
   }
 
   private void forget(JobKey job) throws IOException {
     skerry.cluster().syncJobs().remove(job.user(), job.id());
-  }
-
-  private List<Mirror> mirrors() throws IOException {
-    return skerry.cluster().mirrors().list().stream()
-        .map(it -> new Mirror(it, it.state()))
-        .toList();
   }
 
   private MirrorOperations operations(Side side) throws IOException {

@@ -36,11 +36,9 @@ final class DirectoryRoutes {
   }
 
   void register(Routes routes) {
+    routes.get("/api/files/roots", _ -> files.list("/").toList());
     routes.get(
-        "/api/files/roots", _ -> files.list("/").toList().stream().map(FileEntry::of).toList());
-    routes.get(
-        "/api/files/stat",
-        call -> FileEntry.of(files.stat(ClusterPath.of(call).text(), LinkPolicy.FOLLOW)));
+        "/api/files/stat", call -> files.stat(ClusterPath.of(call).text(), LinkPolicy.FOLLOW));
     routes.get("/api/files/list", this::list);
     routes.action("/api/files/mkdir", call -> create(call.json(NewDirectory.class)));
     routes.action("/api/files/rename", call -> rename(call.json(Rename.class)));
@@ -49,7 +47,7 @@ final class DirectoryRoutes {
     routes.action("/api/files/delete", call -> delete(call.json(Deletion.class)));
   }
 
-  private Page<FileEntry> list(Call call) throws SkerryException {
+  private Page<FileStatus> list(Call call) throws SkerryException {
     ClusterPath directory = ClusterPath.of(call);
     String prefix = call.optionalQuery("prefix").orElse("");
     // The lowest valid name with the prefix.
@@ -63,8 +61,7 @@ final class DirectoryRoutes {
         entries = Stream.concat(Stream.of(files.stat(exact)), entries);
       }
     }
-    return Page.of(
-        entries.takeWhile(it -> it.name().startsWith(prefix)).map(FileEntry::of), FileEntry::name);
+    return Page.of(entries.takeWhile(it -> it.name().startsWith(prefix)), FileStatus::name);
   }
 
   private void create(NewDirectory request) throws SkerryException {

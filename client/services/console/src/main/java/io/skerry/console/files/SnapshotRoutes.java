@@ -1,34 +1,17 @@
 package io.skerry.console.files;
 
 import io.skerry.client.SnapshotDiff;
-import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
-import io.skerry.proto.types.SnapshotSource;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /// Lists, creates, compares and deletes snapshots.
 final class SnapshotRoutes {
   private static final int MAX_CHANGES = 1_000;
-
-  record Snapshot(
-      String name,
-      String path,
-      Instant created,
-      String creator,
-      Optional<Instant> lockedUntil,
-      Optional<SnapshotSource> schedule) {
-    static Snapshot of(SnapshotStatus it) {
-      return new Snapshot(
-          it.name(), it.path(), it.created(), it.creator(), it.lockedUntil(), it.schedule());
-    }
-  }
 
   record SnapshotName(String namespace, String name) {}
 
@@ -43,10 +26,7 @@ final class SnapshotRoutes {
   }
 
   void register(Routes routes) {
-    routes.get(
-        "/api/snapshots",
-        call ->
-            snapshots.list(call.query("namespace")).reversed().stream().map(Snapshot::of).toList());
+    routes.get("/api/snapshots", call -> snapshots.list(call.query("namespace")).reversed());
     routes.get("/api/snapshots/diff", this::compare);
     routes.action(
         "/api/snapshots/create",

@@ -30,7 +30,7 @@ final class TransferRoutes {
 
   /// @param existing the file that the upload would replace
   /// @param versioned whether there is one and its namespace keeps versions
-  record UploadPlan(Optional<FileEntry> existing, boolean versioned) {}
+  record UploadPlan(Optional<FileStatus> existing, boolean versioned) {}
 
   private final Semaphore uploads = new Semaphore(MAX_UPLOADS);
   private final Skerry skerry;
@@ -53,8 +53,7 @@ final class TransferRoutes {
       files.access(path.parent().text(), WRITE);
     }
     return new UploadPlan(
-        existing.map(FileEntry::of),
-        existing.isPresent() && path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0);
+        existing, existing.isPresent() && path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0);
   }
 
   private Optional<FileStatus> findReplaceable(String path) throws SkerryException {
@@ -71,7 +70,7 @@ final class TransferRoutes {
     return Optional.of(status);
   }
 
-  private FileEntry upload(Call call) throws IOException {
+  private FileStatus upload(Call call) throws IOException {
     InputStream body = call.body();
     try {
       if (!uploads.tryAcquire()) {
@@ -79,7 +78,7 @@ final class TransferRoutes {
             ErrorCode.BUSY, "", "Too many uploads are in progress; try again");
       }
       try {
-        return FileEntry.of(store(ClusterPath.of(call), call.optionalQuery("replace"), body));
+        return store(ClusterPath.of(call), call.optionalQuery("replace"), body);
       } finally {
         uploads.release();
       }

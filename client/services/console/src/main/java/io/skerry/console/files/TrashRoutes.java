@@ -1,5 +1,6 @@
 package io.skerry.console.files;
 
+import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.Trash;
 import io.skerry.client.TrashedFile;
@@ -24,19 +25,8 @@ import java.util.stream.StreamSupport;
 final class TrashRoutes {
   private static final int MAX_PROBLEMS = 20;
 
-  record Item(String id, FileEntry file, Instant deleted, String deletedBy, boolean parentExists) {
-    static Item of(TrashedFile it) {
-      return new Item(
-          Long.toString(it.id()),
-          FileEntry.of(it.status()),
-          it.removedAt(),
-          it.removedBy(),
-          it.parentExists());
-    }
-  }
-
   /// @param retention zero if the trash is disabled
-  record Listing(Duration retention, Page<Item> page) {}
+  record Listing(Duration retention, Page<TrashedFile> page) {}
 
   /// @param target empty for the original location
   record Restore(String namespace, String id, String target) {}
@@ -74,15 +64,14 @@ final class TrashRoutes {
     long cursor = call.optionalQuery("after").map(Long::parseLong).orElse(Long.MAX_VALUE);
     return new Listing(
         root.settings(skerry).get(NamespaceSetting.TRASH),
-        Page.of(olderThan(root, cursor).map(Item::of), Item::id));
+        Page.of(olderThan(root, cursor), it -> Long.toString(it.id())));
   }
 
-  private FileEntry restore(Restore request) throws SkerryException {
+  private FileStatus restore(Restore request) throws SkerryException {
     TrashedFile file = find(request.namespace(), request.id());
-    return FileEntry.of(
-        request.target().isEmpty()
-            ? trash.restore(file)
-            : trash.restore(file, ClusterPath.parse(request.target()).text()));
+    return request.target().isEmpty()
+        ? trash.restore(file)
+        : trash.restore(file, ClusterPath.parse(request.target()).text());
   }
 
   private TreeOutcome restoreTree(TreeRestore request) throws IOException {

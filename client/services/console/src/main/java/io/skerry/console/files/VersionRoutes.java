@@ -2,20 +2,19 @@ package io.skerry.console.files;
 
 import io.skerry.client.FileVersions;
 import io.skerry.client.Skerry;
+import io.skerry.client.VersionStatus;
 import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.settings.NamespaceSetting;
-import java.time.Instant;
 import java.util.List;
 
 /// Lists and restores file versions.
 final class VersionRoutes {
-  record Version(String id, Instant time, String author, long size, boolean current) {}
 
   /// @param enabled whether the namespace keeps versions
-  record History(boolean enabled, List<Version> versions) {}
+  record History(boolean enabled, List<VersionStatus> versions) {}
 
   record Restore(String path, String id) {}
 
@@ -40,10 +39,7 @@ final class VersionRoutes {
 
   private History history(ClusterPath path) throws SkerryException {
     return new History(
-        path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0,
-        versions.list(path.text()).stream()
-            .map(it -> new Version(it.id(), it.time(), it.author(), it.size(), it.current()))
-            .toList());
+        path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0, versions.list(path.text()));
   }
 
   /// The cursor is a position, because a name can occur both as a file and as a directory.

@@ -1,7 +1,9 @@
 package io.skerry.console.http;
 
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpFields;
@@ -136,7 +138,10 @@ final class ConsoleHandler extends Handler.Abstract {
   }
 
   private static void sendJson(Response response, Object value) throws IOException {
-    send(response, "application/json", ByteBuffer.wrap(JsonCodec.write(value)));
+    send(
+        response,
+        "application/json",
+        ByteBuffer.wrap(Json.text(value).getBytes(StandardCharsets.UTF_8)));
   }
 
   private static void send(Response response, String type, ByteBuffer content) throws IOException {

@@ -1,8 +1,8 @@
 package io.skerry.syncdaemon.jobs;
 
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
 import io.skerry.syncdaemon.folder.SyncText;
 import java.time.Instant;

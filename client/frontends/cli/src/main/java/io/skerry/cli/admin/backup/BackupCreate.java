@@ -3,7 +3,6 @@ package io.skerry.cli.admin.backup;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupStatus;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,6 +38,8 @@ public final class BackupCreate extends Subcommand {
   private static final Path STDOUT = Path.of("/dev/stdout");
   private static final int S_IFMT = 0170000;
   private static final int S_IFBLK = 0060000;
+
+  private record Result(BackupStatus backup, Path file, long bytes) {}
 
   @Parameters(
       paramLabel = "FILE",
@@ -134,9 +134,7 @@ public final class BackupCreate extends Subcommand {
 
   private void report(BackupStatus backup, Path target, long bytes) {
     if (json) {
-      Map<String, Object> object = BackupList.json(backup);
-      object.putAll(Json.object("file", target, "bytes", bytes));
-      terminal().json(object);
+      terminal().json(new Result(backup, target, bytes));
       return;
     }
     Consumer<String> print = target.equals(STDOUT) ? terminal()::note : this::printLine;

@@ -1,14 +1,12 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,6 +16,9 @@ import picocli.CommandLine.Option;
     header = "List backups and the amount of deleted data retained for them.",
     footer = {"  skerry --as admin backup list", "  skerry --as admin backup list --json"})
 public final class BackupList extends AdminCommand {
+
+  private record Listing(List<BackupStatus> backups, long retainedBytes) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -26,8 +27,8 @@ public final class BackupList extends AdminCommand {
     List<BackupStatus> backups = cluster.backups().list();
     long retainedBytes = cluster.backups().retainedBytes();
     if (json) {
-      List<?> objects = backups.stream().map(BackupList::json).toList();
-      terminal().json(Json.object("backups", objects, "retainedBytes", retainedBytes));
+
+      terminal().json(new Listing(backups, retainedBytes));
       return;
     }
     Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE", "FILE");
@@ -46,21 +47,5 @@ public final class BackupList extends AdminCommand {
 
   private static String state(BackupStatus backup) {
     return backup.complete() ? "complete" : "in progress";
-  }
-
-  public static Map<String, Object> json(BackupStatus backup) {
-    return Json.object(
-        "id",
-        backup.id(),
-        "created",
-        backup.created().toString(),
-        "expires",
-        backup.expires().toString(),
-        "createdBy",
-        backup.createdBy(),
-        "complete",
-        backup.complete(),
-        "location",
-        backup.location());
   }
 }

@@ -2,7 +2,6 @@ package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupSchedule;
@@ -74,15 +73,7 @@ public final class BackupScheduleCommand extends Subcommand {
   private void print(BackupSchedule schedule) {
     boolean enabled = !schedule.equals(BackupSchedule.OFF);
     if (json) {
-      terminal()
-          .json(
-              Json.object(
-                  "enabled",
-                  enabled,
-                  "everySeconds",
-                  schedule.every().toSeconds(),
-                  "keep",
-                  schedule.keep()));
+      terminal().json(schedule);
     } else if (enabled) {
       printLine(
           "scheduled backups: every %s, keeping %d"

@@ -1,6 +1,5 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.CaStatus;
@@ -11,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 record CaReport(CaStatus ca) {
   void print(Terminal terminal, boolean json) {
     if (json) {
-      terminal.json(json());
+      terminal.json(ca);
       return;
     }
     String state =
@@ -37,35 +36,5 @@ record CaReport(CaStatus ca) {
       }
       table.print(terminal);
     }
-  }
-
-  Object json() {
-    return Json.object(
-        "version",
-        ca.version(),
-        "fingerprint",
-        ca.fingerprint(),
-        "rotating",
-        ca.retiresAt().isPresent(),
-        "retiresAt",
-        ca.retiresAt().map(Object::toString).orElse(""),
-        "pendingServers",
-        ca.pendingServers(),
-        "pendingUsers",
-        ca.pendingUsers(),
-        "issued",
-        ca.issued().stream().map(CaReport::json).toList());
-  }
-
-  private static Object json(CaStatus.Issued issued) {
-    return Json.object(
-        "principal",
-        issued.principal(),
-        "certificates",
-        issued.certificates(),
-        "tokens",
-        issued.tokens(),
-        "sources",
-        issued.sources());
   }
 }

@@ -1,10 +1,8 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.backup.BackupList;
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ErasedKeys;
@@ -24,6 +22,9 @@ import picocli.CommandLine.Parameters;
             + " the key. Mirrors and synced devices have their own copies, which are not erased.",
     footer = {"  skerry --as admin key erase /old-project --confirm old-project"})
 public final class KeyErase extends AdminCommand {
+
+  private record Result(String namespace, List<BackupStatus> backups, List<String> servers) {}
+
   @Option(
       names = "--confirm",
       paramLabel = "NAME",
@@ -49,9 +50,8 @@ public final class KeyErase extends AdminCommand {
 
   private void report(String name, ErasedKeys erased) {
     if (json) {
-      List<?> backups = erased.backups().stream().map(BackupList::json).toList();
-      terminal()
-          .json(Json.object("namespace", name, "backups", backups, "servers", erased.servers()));
+
+      terminal().json(new Result(name, erased.backups(), erased.servers()));
       return;
     }
     printLine("destroyed the key of /" + name + "; its files can no longer be read");

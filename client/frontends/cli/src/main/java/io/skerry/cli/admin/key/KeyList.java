@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.key;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.CaStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.MacSecretStatus;
@@ -19,6 +19,10 @@ import picocli.CommandLine.Option;
     header = "List key versions and rotation progress.",
     footer = {"  skerry --as admin key list", "  skerry --as admin key list --json"})
 public final class KeyList extends AdminCommand {
+
+  private record Listing(
+      List<KeyStatus> namespaces, MasterKeyStatus master, MacSecretStatus mac, CaStatus ca) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -29,18 +33,8 @@ public final class KeyList extends AdminCommand {
     MacSecretStatus mac = cluster.keys().mac();
     CaReport ca = new CaReport(cluster.keys().ca());
     if (json) {
-      List<?> objects = keys.stream().map(KeyList::json).toList();
-      terminal()
-          .json(
-              Json.object(
-                  "namespaces",
-                  objects,
-                  "master",
-                  json(master),
-                  "mac",
-                  json(mac),
-                  "ca",
-                  ca.json()));
+
+      terminal().json(new Listing(keys, master, mac, ca.ca()));
       return;
     }
     Table table = new Table("NAMESPACE", "KEY VERSION", "STATE");
@@ -76,46 +70,5 @@ public final class KeyList extends AdminCommand {
         : key.retiredVersions() == 0
             ? "active"
             : "active, %d%% of file keys rewrapped".formatted(key.percent());
-  }
-
-  static Object json(MacSecretStatus mac) {
-    return Json.object(
-        "version", mac.version(),
-        "rotating", mac.rotating(),
-        "retiresAt", mac.retiresAt().map(Object::toString).orElse(""),
-        "oldTokens", mac.oldTokens());
-  }
-
-  static Object json(MasterKeyStatus master) {
-    return Json.object(
-        "name", master.name(),
-        "version", master.version(),
-        "since", master.since().map(Object::toString).orElse(""),
-        "servers",
-            master.servers().stream()
-                .map(
-                    server ->
-                        Json.object(
-                            "name", server.name(),
-                            "up", server.up(),
-                            "keys", server.keys(),
-                            "version", server.version()))
-                .toList());
-  }
-
-  static Object json(KeyStatus key) {
-    return Json.object(
-        "namespace",
-        key.namespace(),
-        "version",
-        key.version(),
-        "retiredVersions",
-        key.retiredVersions(),
-        "percent",
-        key.percent(),
-        "erased",
-        key.erased(),
-        "reencryption",
-        key.reencryption().map(ReencryptionOutput::json).orElse(Json.object("state", "none")));
   }
 }

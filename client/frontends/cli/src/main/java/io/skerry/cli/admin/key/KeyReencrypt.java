@@ -79,7 +79,7 @@ public final class KeyReencrypt extends Subcommand {
     ReencryptionStatus status = status(keys, name, limit);
     ReencryptionOutput output = new ReencryptionOutput(name, status, keys.oldKeys(name));
     if (json) {
-      terminal().json(output.json());
+      terminal().json(output);
     } else {
       output.lines().forEach(line -> printLine(terminal().sanitize(line)));
     }

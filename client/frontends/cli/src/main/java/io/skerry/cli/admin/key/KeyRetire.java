@@ -2,10 +2,10 @@ package io.skerry.cli.admin.key;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MacSecretStatus;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -54,7 +54,7 @@ public final class KeyRetire extends Subcommand {
   private void retireMac(ClusterAdmin cluster) throws IOException {
     MacSecretStatus status =
         cluster.keys().awaitMacRetirement(cluster.keys().retireMac(force), this::printProgress);
-    printLine(json ? Json.text(KeyList.json(status)) : KeyList.summary(status));
+    printLine(json ? Json.text(status) : KeyList.summary(status));
   }
 
   private void printProgress(MacSecretStatus status) {

@@ -4,7 +4,6 @@ import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
@@ -15,6 +14,7 @@ import io.skerry.client.admin.MasterKeyStatus;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
 import io.skerry.client.error.SkerryException;
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +110,7 @@ public final class KeyRotate extends Subcommand {
 
   private void rotateMac(ClusterAdmin cluster, Duration period) throws IOException {
     MacSecretStatus status = cluster.keys().rotateMac(period);
-    printLine(json ? Json.text(KeyList.json(status)) : KeyList.summary(status));
+    printLine(json ? Json.text(status) : KeyList.summary(status));
   }
 
   private void rotateMaster(ClusterAdmin cluster) throws IOException {
@@ -122,7 +122,7 @@ public final class KeyRotate extends Subcommand {
               .formatted(rotated.name()));
     }
     if (json) {
-      terminal().json(KeyList.json(rotated));
+      terminal().json(rotated);
       return;
     }
     printLine("master key " + rotated.name() + " is now active");
@@ -134,7 +134,7 @@ public final class KeyRotate extends Subcommand {
         context(),
         cluster -> {
           KeyStatus key = cluster.keys().rotate(NamespaceShow.find(cluster, namespace).name());
-          printLine(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
+          printLine(json ? Json.text(key) : KeyList.summary(key));
         });
   }
 }

@@ -3,9 +3,9 @@ package io.skerry.cli.admin.key;
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,6 +33,6 @@ public final class KeyShow extends AdminCommand {
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of("/" + name + " has no key yet; try again in a moment"));
-    printLine(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
+    printLine(json ? Json.text(key) : KeyList.summary(key));
   }
 }

@@ -1,6 +1,5 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.OldKeyReport;
 import io.skerry.client.admin.ReencryptionStatus;
@@ -9,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Formats the report on a re-encryption.
-record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyReport old) {
+record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyReport oldKeys) {
   private static final int MAX_LISTED = 20;
 
   static String summary(ReencryptionStatus status) {
@@ -26,30 +25,6 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
             status.waitingFor().map(it -> "; waiting for " + it).orElse(""));
   }
 
-  static Object json(ReencryptionStatus status) {
-    return Json.object(
-        "state", status.isComplete() ? "complete" : status.scanning() ? "scanning" : "rewriting",
-        "started", status.started().toString(),
-        "pendingFiles", status.pendingFiles(),
-        "rewrittenBytes", status.rewrittenBytes(),
-        "totalBytes", status.totalBytes(),
-        "waitingFor", status.waitingFor().orElse(""));
-  }
-
-  Object json() {
-    return Json.object(
-        "namespace", namespace,
-        "reencryption", json(status),
-        "blockedFiles",
-            status.blockedFiles().stream()
-                .map(it -> Json.object("path", it.path(), "reason", it.reason()))
-                .toList(),
-        "snapshots", old.snapshots(),
-        "versionPaths", old.versionPaths(),
-        "backups", old.backups(),
-        "reservedKeys", old.reservedKeys());
-  }
-
   List<String> lines() {
     List<String> lines = new ArrayList<>(List.of("/" + namespace + ": " + summary(status)));
     list(
@@ -59,25 +34,28 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
     list(
         lines,
         "Snapshots that use old keys (skerry snapshot delete " + namespace + " NAME):",
-        old.snapshots());
-    list(lines, "File versions that use old keys (skerry version purge PATH):", old.versionPaths());
+        oldKeys.snapshots());
+    list(
+        lines,
+        "File versions that use old keys (skerry version purge PATH):",
+        oldKeys.versionPaths());
     list(
         lines,
         "Backups that use old keys (when nothing else is listed, create a new backup, then run"
             + " skerry backup release ID for each of these):",
-        old.backups());
-    if (old.reservedKeys() > 0) {
+        oldKeys.backups());
+    if (oldKeys.reservedKeys() > 0) {
       lines.add(
           ("Clients hold %d old key(s) reserved for new files. No action is needed: such files"
                   + " are re-encrypted automatically.")
-              .formatted(old.reservedKeys()));
+              .formatted(oldKeys.reservedKeys()));
     }
     if (!status.isComplete()) {
       lines.add(
           "For the final report, run: skerry key reencrypt /" + namespace + " --status --wait");
-    } else if (old.snapshots().isEmpty()
-        && old.versionPaths().isEmpty()
-        && old.backups().isEmpty()) {
+    } else if (oldKeys.snapshots().isEmpty()
+        && oldKeys.versionPaths().isEmpty()
+        && oldKeys.backups().isEmpty()) {
       lines.add("No file, snapshot, file version or unreleased backup uses an old key.");
     }
     return lines;

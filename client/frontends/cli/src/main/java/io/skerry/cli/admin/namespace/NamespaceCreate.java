@@ -2,10 +2,10 @@ package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.json.Json;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
@@ -109,8 +109,7 @@ public final class NamespaceCreate extends Subcommand {
                   + ", owner "
                   + created.owner()
                   + (single ? ", with one replica because the cluster has one storage node" : "");
-          String text =
-              json ? Json.text(NamespaceList.json(created)) : message + accessHint(created);
+          String text = json ? Json.text(created) : message + accessHint(created);
           text.lines().forEach(this::printLine);
         });
   }

@@ -3,7 +3,6 @@ package io.skerry.cli.admin.namespace;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.DeleteConfirmation;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceContents;
@@ -26,6 +25,9 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace delete scratch --recursive"
     })
 public final class NamespaceDelete extends AdminCommand {
+
+  private record Result(boolean deleted, NamespaceContents namespace) {}
+
   @Option(
       names = {"-r", "--recursive"},
       description = "Also delete its files, snapshots, versions and trash.")
@@ -60,23 +62,7 @@ public final class NamespaceDelete extends AdminCommand {
       cluster.deleteNamespace(contents, recursive);
     }
     if (json) {
-      terminal()
-          .json(
-              Json.object(
-                  "name",
-                  contents.name(),
-                  "deleted",
-                  !dryRun,
-                  "inodes",
-                  contents.inodes(),
-                  "bytes",
-                  contents.bytes(),
-                  "snapshots",
-                  contents.snapshots(),
-                  "versions",
-                  contents.versions(),
-                  "trash",
-                  contents.hasTrash()));
+      terminal().json(new Result(!dryRun, contents));
       return;
     }
     printLine((dryRun ? "would delete " : "deleted ") + subject);

@@ -2,11 +2,11 @@ package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareStatus;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.json.Json;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class NamespaceGrant extends Subcommand {
   private void print(AccessChanges.GrantResult result) {
     NamespaceStatus changed = result.namespace();
     String line = "/" + changed.name() + ": " + formatRoles(changed);
-    printLine(json ? Json.text(NamespaceList.json(changed)) : line);
+    printLine(json ? Json.text(changed) : line);
     if (result.roleOfEverybody().isPresent()) {
       terminal()
           .error(

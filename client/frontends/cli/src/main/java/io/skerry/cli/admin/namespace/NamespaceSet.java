@@ -140,7 +140,7 @@ public final class NamespaceSet extends Subcommand {
   /// Prints the requested settings and any others that changed as a result.
   private void print(NamespaceStatus before, NamespaceStatus after, NamespaceSettings requested) {
     if (json) {
-      terminal().json(NamespaceList.json(after));
+      terminal().json(after);
       return;
     }
     String values =

@@ -28,7 +28,7 @@ public final class NamespaceShow extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = find(cluster, name);
     if (json) {
-      terminal().json(NamespaceList.json(found));
+      terminal().json(found);
       return;
     }
     List<String> voters =
@@ -41,7 +41,9 @@ public final class NamespaceShow extends AdminCommand {
     printLine("owner:          " + found.owner() + ':' + found.group());
     printLine("mode:           " + NamespaceList.octal(found));
     printLine("roles:          " + NamespaceGrant.formatRoles(found));
-    found.mirrorRoles().forEach((link, role) -> printLine("mirror:         " + link + ", " + role.label()));
+    found
+        .mirrorRoles()
+        .forEach((link, role) -> printLine("mirror:         " + link + ", " + role.label()));
     printLine("block size:     " + Quantity.formatBytes(found.blockBytes()));
     printLine("chunk size:     " + Quantity.formatBytes(found.chunkBytes()));
     printLine(

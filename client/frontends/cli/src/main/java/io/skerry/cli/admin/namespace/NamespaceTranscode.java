@@ -1,10 +1,10 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.json.Json;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErasureScheme;
 import java.io.IOException;
@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace transcode demo --stop"
     })
 public final class NamespaceTranscode extends AdminCommand {
+
+  private record Result(String name, boolean transcoding, long remainingBytes) {}
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -42,9 +45,7 @@ public final class NamespaceTranscode extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = NamespaceShow.find(cluster, name);
     long bytes = stop ? cluster.stopTranscode(found.name()) : cluster.startTranscode(found.name());
-    Object response =
-        Json.object(
-            "name", found.name(), "transcoding", !stop && bytes != 0, "remainingBytes", bytes);
+    Result response = new Result(found.name(), !stop && bytes != 0, bytes);
     printLine(json ? Json.text(response) : "/" + found.name() + ": " + summary(found, bytes));
   }
 

@@ -1,16 +1,13 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,9 +30,9 @@ public final class NodeList extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     Table table =
         new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "STATE", "SIZE", "FREE", "USE%");
-    List<Object> array = new ArrayList<>();
-    for (ClusterDescription.Node node :
-        cluster.describe().nodes().stream().sorted(ORDER).toList()) {
+    List<ClusterDescription.Node> nodes =
+        cluster.describe().nodes().stream().sorted(ORDER).toList();
+    for (ClusterDescription.Node node : nodes) {
       table.row(
           node.name(),
           node.role(),
@@ -46,28 +43,12 @@ public final class NodeList extends AdminCommand {
           formatSize(node.capacityBytes()),
           formatSize(node.freeBytes()),
           node.usedPercent().isEmpty() ? "-" : node.usedPercent().getAsInt() + "%");
-      array.add(json(node));
     }
     if (json) {
-      terminal().json(array);
+      terminal().json(nodes);
     } else {
       table.print(terminal());
     }
-  }
-
-  static Map<String, Object> json(ClusterDescription.Node node) {
-    return Json.object(
-        "id", node.id(),
-        "node", node.name(),
-        "role", node.role(),
-        "site", node.site(),
-        "rack", node.rack(),
-        "address", node.address(),
-        "state", node.state(),
-        "capacityBytes", node.capacityBytes(),
-        "freeBytes", node.freeBytes(),
-        "lastSeenMillisAgo", node.lastSeenAgo().toMillis(),
-        "adminState", node.adminState());
   }
 
   static String orDash(String text) {

@@ -2,16 +2,13 @@ package io.skerry.cli.admin.node;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.NodeTelemetry;
 import io.skerry.client.admin.NodeTelemetry.Disk;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,9 +38,7 @@ public final class NodeShow extends AdminCommand {
                 () -> CommandException.of(name + ": no such server; see: skerry node list"));
     Optional<List<Disk>> disks = node.telemetry().map(NodeTelemetry::disks);
     if (json) {
-      Map<String, Object> fields = new LinkedHashMap<>(NodeList.json(node));
-      fields.put("disks", disks.map(all -> all.stream().map(NodeShow::json).toList()));
-      terminal().json(fields);
+      terminal().json(node);
       return;
     }
     new Table("node:", node.name())
@@ -56,18 +51,6 @@ public final class NodeShow extends AdminCommand {
         .row("free:", NodeList.formatSize(node.freeBytes()))
         .print(terminal());
     disks.filter(all -> !all.isEmpty()).ifPresent(this::printDisks);
-  }
-
-  private static Object json(Disk disk) {
-    return Json.object(
-        "path",
-        disk.path(),
-        "capacityBytes",
-        disk.capacityBytes(),
-        "freeBytes",
-        disk.freeBytes(),
-        "failure",
-        disk.failure());
   }
 
   private void printDisks(List<Disk> disks) {

@@ -2,16 +2,15 @@ package io.skerry.cli.admin.token;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.NewAccessToken;
+import io.skerry.json.Json;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,6 +41,10 @@ public final class TokenCreate extends Subcommand {
   private static final String ACCESS = "access";
   private static final Duration ACCESS_TTL = Duration.ofDays(1);
   private static final Duration MAX_ACCESS_TTL = Duration.ofDays(30);
+
+  private record JoinResult(String token) {}
+
+  private record AccessResult(String token, AccessTokenStatus status) {}
 
   @Parameters(
       index = "0",
@@ -119,7 +122,7 @@ public final class TokenCreate extends Subcommand {
               rejoin
                   ? cluster.createRejoinToken(requested, name, site, serverRack, ttl)
                   : cluster.createJoinToken(requested, name, site, serverRack, ttl);
-          printLine(json ? Json.text(Json.object("token", token)) : token);
+          printLine(json ? Json.text(new JoinResult(token)) : token);
         });
   }
 
@@ -138,9 +141,8 @@ public final class TokenCreate extends Subcommand {
         cluster -> {
           TokenScope scope = new TokenScope(readOnly, namespace);
           NewAccessToken created = cluster.createAccessToken(name, note, ttl, scope);
-          Map<String, Object> fields = new LinkedHashMap<>(TokenList.json(created.status()));
-          fields.put("token", created.text());
-          printLine(json ? Json.text(fields) : created.text());
+          AccessResult result = new AccessResult(created.text(), created.status());
+          printLine(json ? Json.text(result) : created.text());
         });
   }
 }

@@ -1,13 +1,11 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,7 +30,7 @@ public final class TokenList extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     List<AccessTokenStatus> tokens = cluster.accessTokens(user);
     if (json) {
-      terminal().json(tokens.stream().map(TokenList::json).toList());
+      terminal().json(tokens);
       return;
     }
     Table table = new Table("TOKEN", "USER", "CREATED", "EXPIRES", "SCOPE", "NOTE");
@@ -41,16 +39,5 @@ public final class TokenList extends AdminCommand {
           token.id(), token.user(), token.created(), token.expires(), token.scope(), token.note());
     }
     table.print(terminal());
-  }
-
-  static Map<String, Object> json(AccessTokenStatus token) {
-    return Json.object(
-        "id", token.id(),
-        "user", token.user(),
-        "note", token.note(),
-        "created", token.created().toString(),
-        "expires", token.expires().toString(),
-        "readOnly", token.scope().readOnly(),
-        "namespace", token.scope().namespace());
   }
 }

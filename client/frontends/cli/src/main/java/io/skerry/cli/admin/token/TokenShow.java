@@ -45,7 +45,7 @@ public final class TokenShow extends AdminCommand {
                     CommandException.of(
                         "this user has no access token with that ID; see: skerry token list"));
     if (json) {
-      terminal().json(TokenList.json(token));
+      terminal().json(token);
       return;
     }
     new Table("token:", token.id())

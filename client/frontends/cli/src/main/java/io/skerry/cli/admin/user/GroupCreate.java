@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserGroup;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +36,6 @@ public final class GroupCreate extends AdminCommand {
     UserGroup group = cluster.createGroup(name, gid);
     String message =
         "created group " + group.name() + ", gid " + Integer.toUnsignedLong(group.gid());
-    printLine(json ? Json.text(GroupList.json(group)) : message);
+    printLine(json ? Json.text(group) : message);
   }
 }

@@ -3,8 +3,9 @@ package io.skerry.cli.admin.user;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.DeleteConfirmation;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserGroup;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,16 +34,13 @@ public final class GroupDelete extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    long gid =
-        cluster
-            .findGroup(name)
-            .map(it -> Integer.toUnsignedLong(it.gid()))
-            .orElseThrow(() -> CommandException.of(name + ": no such group"));
+    UserGroup group =
+        cluster.findGroup(name).orElseThrow(() -> CommandException.of(name + ": no such group"));
     confirmation.require(terminal(), name, "group " + name + " with all grants");
     cluster.deleteGroup(name, removeMembers);
     printLine(
         json
-            ? Json.text(Json.object("name", name, "gid", gid))
-            : "deleted group " + name + "; files keep gid " + gid);
+            ? Json.text(group)
+            : "deleted group " + name + "; files keep gid " + Integer.toUnsignedLong(group.gid()));
   }
 }

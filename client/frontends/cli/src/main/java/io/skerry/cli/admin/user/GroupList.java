@@ -1,14 +1,11 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,19 +21,14 @@ public final class GroupList extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     Table table = new Table("GROUP", "GID");
-    List<Object> array = new ArrayList<>();
-    for (UserGroup group : cluster.groups()) {
+    List<UserGroup> groups = cluster.groups();
+    for (UserGroup group : groups) {
       table.row(group.name(), Integer.toUnsignedLong(group.gid()));
-      array.add(json(group));
     }
     if (json) {
-      terminal().json(array);
+      terminal().json(groups);
     } else {
       table.print(terminal());
     }
-  }
-
-  static Map<String, Object> json(UserGroup group) {
-    return Json.object("name", group.name(), "gid", Integer.toUnsignedLong(group.gid()));
   }
 }

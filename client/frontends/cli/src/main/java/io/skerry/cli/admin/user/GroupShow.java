@@ -8,7 +8,6 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,6 +18,9 @@ import picocli.CommandLine.Parameters;
     header = "Show the gid and members of a user group.",
     footer = {"  skerry group show staff", "  skerry group show staff --json"})
 public final class GroupShow extends AdminCommand {
+
+  private record Result(UserGroup group, List<String> members) {}
+
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
   private String name = "";
 
@@ -40,9 +42,7 @@ public final class GroupShow extends AdminCommand {
             .sorted()
             .toList();
     if (json) {
-      Map<String, Object> object = GroupList.json(group);
-      object.put("members", members);
-      terminal().json(object);
+      terminal().json(new Result(group, members));
       return;
     }
     new Table("name:", group.name())

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -43,6 +43,6 @@ public final class UserCreate extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     UserAccount user = cluster.createUser(name, uid, groups);
     String message = "created user " + user.name() + ", uid " + Integer.toUnsignedLong(user.uid());
-    printLine(json ? Json.text(UserList.json(user)) : message);
+    printLine(json ? Json.text(user) : message);
   }
 }

@@ -3,8 +3,9 @@ package io.skerry.cli.admin.user;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.DeleteConfirmation;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,16 +32,13 @@ public final class UserDelete extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    long uid =
-        cluster
-            .findUser(name)
-            .map(it -> Integer.toUnsignedLong(it.uid()))
-            .orElseThrow(() -> CommandException.of(name + ": no such user"));
+    UserAccount user =
+        cluster.findUser(name).orElseThrow(() -> CommandException.of(name + ": no such user"));
     confirmation.require(terminal(), name, "user " + name + " with all credentials and grants");
     cluster.deleteUser(name);
     printLine(
         json
-            ? Json.text(Json.object("name", name, "uid", uid))
-            : "deleted user " + name + "; files keep uid " + uid);
+            ? Json.text(user)
+            : "deleted user " + name + "; files keep uid " + Integer.toUnsignedLong(user.uid()));
   }
 }

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.json.Json;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -43,6 +43,6 @@ public final class UserGroups extends AdminCommand {
     String groupNames =
         user.groups().isEmpty() ? "no supplementary groups" : String.join(", ", user.groups());
     String message = user.name() + " is in " + groupNames;
-    printLine(json ? Json.text(UserList.json(user)) : message);
+    printLine(json ? Json.text(user) : message);
   }
 }

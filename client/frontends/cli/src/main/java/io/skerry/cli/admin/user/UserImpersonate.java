@@ -2,10 +2,10 @@ package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.json.Json;
 import io.skerry.proto.types.PosixId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class UserImpersonate extends AdminCommand {
     UserAccount user = cluster.setImpersonation(name, ranges(cluster));
     String message =
         user.name() + " may impersonate: " + UserList.formatImpersonation(user, "none");
-    printLine(json ? Json.text(UserList.json(user)) : message);
+    printLine(json ? Json.text(user) : message);
   }
 
   private List<IdRange> ranges(ClusterAdmin cluster) throws IOException {

@@ -2,7 +2,6 @@ package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,6 +28,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class UserInvite extends Subcommand {
   private static final Duration MAX_TTL = Duration.ofDays(30);
+
+  private record Result(
+      String user, List<String> groups, String command, String token, Instant expires) {}
 
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
@@ -84,9 +85,7 @@ public final class UserInvite extends Subcommand {
     Instant expiry = invitation.expires();
     String command = "skerry join " + token;
     if (json) {
-      Map<String, Object> fields = Json.object("user", name, "groups", invitation.user().groups());
-      fields.putAll(Json.object("command", command, "token", token, "expires", expiry));
-      terminal().json(fields);
+      terminal().json(new Result(name, invitation.user().groups(), command, token, expiry));
     } else {
       terminal().note("send this line privately to " + name + "; it works once, until " + expiry);
       printLine(command);

@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
@@ -9,7 +8,6 @@ import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +25,7 @@ public final class UserList extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     List<UserAccount> users = cluster.users();
     if (json) {
-      terminal().json(users.stream().map(UserList::json).toList());
+      terminal().json(users);
       return;
     }
     Table table =
@@ -43,17 +41,6 @@ public final class UserList extends AdminCommand {
           formatImpersonation(user, ""));
     }
     table.print(terminal());
-  }
-
-  static Map<String, Object> json(UserAccount user) {
-    return Json.object(
-        "name", user.name(),
-        "uid", Integer.toUnsignedLong(user.uid()),
-        "group", user.group(),
-        "gid", Integer.toUnsignedLong(user.gid()),
-        "groups", user.groups(),
-        "revokedAt", formatRevokedAt(user),
-        "mayImpersonate", formatImpersonation(user, ""));
   }
 
   /// Formats the uid ranges that the user may impersonate.

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +36,6 @@ public final class UserRevoke extends AdminCommand {
             + user.name()
             + " up to "
             + UserList.formatRevokedAt(user);
-    printLine(json ? Json.text(UserList.json(user)) : message);
+    printLine(json ? Json.text(user) : message);
   }
 }

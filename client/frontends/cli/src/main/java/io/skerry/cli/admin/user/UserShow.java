@@ -30,7 +30,7 @@ public final class UserShow extends AdminCommand {
             .findUser(name)
             .orElseThrow(() -> CommandException.of(name + ": no such user; see: skerry user list"));
     if (json) {
-      terminal().json(UserList.json(user));
+      terminal().json(user);
       return;
     }
     new Table("name:", user.name())

@@ -4,24 +4,40 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.json.Json;
+import io.skerry.sync.Direction;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.syncdaemon.jobs.ClusterSelection;
 import io.skerry.syncdaemon.jobs.DaemonControl;
 import io.skerry.syncdaemon.jobs.Job;
 import io.skerry.syncdaemon.jobs.LocalJobs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /// A subcommand of `sync` that operates on managed jobs.
 public abstract class JobSubcommand extends Subcommand {
+
+  record Definition(
+      String name,
+      String id,
+      Path folder,
+      String path,
+      String cluster,
+      String identity,
+      String device,
+      Direction direction,
+      Optional<Duration> every,
+      List<String> only,
+      List<String> conflictRules,
+      long bytesPerSecond,
+      boolean paused) {}
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
@@ -111,39 +127,26 @@ public abstract class JobSubcommand extends Subcommand {
     return running;
   }
 
-  static Map<String, Object> definition(Job job) {
+  static Definition definition(Job job) {
     FolderSettings settings = job.settings();
     ClusterSelection selection = job.selection();
-    return Json.object(
-        "name",
+    return new Definition(
         job.name(),
-        "id",
         job.id(),
-        "folder",
         settings.folder(),
-        "path",
         settings.path(),
-        "cluster",
         selection.cluster().orElseGet(selection.source()::toString),
-        "identity",
         selection.identity(),
-        "device",
         settings.device(),
-        "direction",
-        FolderOptions.label(settings.direction()),
-        "everySeconds",
-        job.every().map(Duration::toSeconds),
-        "only",
+        settings.direction(),
+        job.every(),
         settings.subtrees(),
-        "conflictRules",
         settings.conflictRules(),
-        "bytesPerSecond",
         settings.bytesPerSecond(),
-        "paused",
         job.paused());
   }
 
-  final void print(Map<String, Object> fields, String text) {
-    printLine(json ? Json.text(fields) : text);
+  final void print(Record result, String text) {
+    printLine(json ? Json.text(result) : text);
   }
 }

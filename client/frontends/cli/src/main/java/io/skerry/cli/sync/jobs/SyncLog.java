@@ -1,7 +1,6 @@
 package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.syncdaemon.jobs.Job;
 import io.skerry.syncdaemon.jobs.JobLog;
 import java.io.IOException;
@@ -20,6 +19,8 @@ import picocli.CommandLine.Parameters;
     footer = {"  skerry sync log notes", "  skerry sync log -f -n 10 ~/notes"})
 final class SyncLog extends JobSubcommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private record Entry(Optional<String> time, Optional<String> level, String message) {}
 
   @Parameters(
       paramLabel = "JOB",
@@ -65,8 +66,8 @@ final class SyncLog extends JobSubcommand {
     String[] parts = line.split(" ", 3);
     print(
         parts.length == 3
-            ? Json.object("time", parts[0], "level", parts[1], "message", parts[2])
-            : Json.object("message", line),
+            ? new Entry(Optional.of(parts[0]), Optional.of(parts[1]), parts[2])
+            : new Entry(Optional.empty(), Optional.empty(), line),
         line);
   }
 }

@@ -3,11 +3,10 @@ package io.skerry.cli.sync.jobs;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.util.List;
@@ -80,8 +79,6 @@ final class SyncRemove extends JobSubcommand {
     String user = matches.getFirst().user();
     SyncJobStatus job = matches.getFirst().status();
     jobs.remove(user, job.id());
-    print(
-        Json.object("name", job.name(), "id", job.id(), "user", user, "device", job.device()),
-        "removed the record of job " + job.name() + " on " + job.device());
+    print(matches.getFirst(), "removed the record of job " + job.name() + " on " + job.device());
   }
 }

@@ -2,7 +2,6 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.sync.FolderOptions;
@@ -14,10 +13,8 @@ import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -34,6 +31,19 @@ import picocli.CommandLine.Parameters;
       "  skerry sync status --all --as admin"
     })
 final class SyncStatusCommand extends JobSubcommand {
+
+  /// @param state as in [SyncJobStatus], or `stopped` if no daemon runs the job
+  private record LocalStatus(
+      Definition job,
+      String state,
+      Optional<Instant> lastSuccess,
+      long pendingFiles,
+      long pendingBytes,
+      long errors,
+      long conflicts,
+      String message,
+      boolean daemonRunning) {}
+
   @Parameters(paramLabel = "JOB", arity = "0..1", description = "Name or folder (default: all).")
   private Optional<String> operand = Optional.empty();
 
@@ -44,7 +54,7 @@ final class SyncStatusCommand extends JobSubcommand {
               + " Administrators and operators see the jobs of all users.")
   private boolean all;
 
-  private final List<Map<String, Object>> objects = new ArrayList<>();
+  private final List<Record> objects = new ArrayList<>();
   private final List<String> messages = new ArrayList<>();
 
   @Override
@@ -69,19 +79,17 @@ final class SyncStatusCommand extends JobSubcommand {
       SyncStatus recorded = jobs().status(job);
       SyncJobStatus status = job.toReport(recorded);
       String state = running || job.paused() ? FolderOptions.label(status.state()) : "stopped";
-      Map<String, Object> object = fields(status);
-      object.putAll(definition(job));
-      object.putAll(
-          Json.object(
-              "state",
+      objects.add(
+          new LocalStatus(
+              definition(job),
               state,
-              "lastSuccess",
               recorded.lastSuccess(),
-              "message",
+              status.pendingFiles(),
+              status.pendingBytes(),
+              status.errors(),
+              status.conflicts(),
               recorded.message(),
-              "daemonRunning",
               running));
-      objects.add(object);
       table.row(cells(status, state, job.settings().folder()));
       if (!recorded.message().isEmpty()) {
         messages.add(job.name() + ": " + recorded.message());
@@ -95,16 +103,7 @@ final class SyncStatusCommand extends JobSubcommand {
     try (Skerry client = new Connections(context()).open()) {
       for (ReportedSyncJob job : client.cluster().syncJobs().list()) {
         SyncJobStatus status = job.status();
-        Map<String, Object> object = fields(status);
-        object.putAll(
-            Json.object(
-                "user",
-                job.user(),
-                "lastReport",
-                time(job.sinceLastReport()),
-                "overdue",
-                job.overdue()));
-        objects.add(object);
+        objects.add(job);
         String state = FolderOptions.label(status.state());
         table.row(
             cells(
@@ -140,36 +139,6 @@ final class SyncStatusCommand extends JobSubcommand {
             status.errors(),
             status.conflicts());
     return Stream.concat(shared, Stream.of(more)).toArray();
-  }
-
-  private static Map<String, Object> fields(SyncJobStatus status) {
-    return Json.object(
-        "name",
-        status.name(),
-        "id",
-        status.id(),
-        "device",
-        status.device(),
-        "path",
-        status.path(),
-        "state",
-        FolderOptions.label(status.state()),
-        "lastSuccess",
-        status.sinceLastSuccess().map(SyncStatusCommand::time),
-        "pendingFiles",
-        status.pendingFiles(),
-        "pendingBytes",
-        status.pendingBytes(),
-        "errors",
-        status.errors(),
-        "conflicts",
-        status.conflicts(),
-        "message",
-        status.message());
-  }
-
-  private static Instant time(Duration age) {
-    return Instant.now().minus(age).truncatedTo(ChronoUnit.SECONDS);
   }
 
   private static String ago(Duration age) {

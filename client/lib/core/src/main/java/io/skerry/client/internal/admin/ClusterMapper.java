@@ -1,7 +1,5 @@
 package io.skerry.client.internal.admin;
 
-import io.skerry.proto.types.Labeled;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.ClusterDescription.MetadataGroup;
@@ -30,6 +28,8 @@ import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.Labeled;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.HealthMessages;
@@ -149,11 +149,17 @@ final class ClusterMapper {
         namespace.getHistoryBytes(),
         namespace.getHistoryRows(),
         namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
-        mirrorRoles(namespace)); }
+        mirrorRoles(namespace));
+  }
 
   private static Map<String, MirrorConfig.Role> mirrorRoles(NamespaceInfo namespace) {
     Map<String, MirrorConfig.Role> roles = new TreeMap<>();
-    namespace.getMirrorRolesMap().forEach((link, label) -> Labeled.parse(MirrorConfig.Role.class, label).ifPresent(role -> roles.put(link, role)));
+    namespace
+        .getMirrorRolesMap()
+        .forEach(
+            (link, label) ->
+                Labeled.parse(MirrorConfig.Role.class, label)
+                    .ifPresent(role -> roles.put(link, role)));
     return Collections.unmodifiableMap(roles);
   }
 

@@ -1,12 +1,9 @@
 package io.skerry.client.internal.admin;
 
-import io.skerry.proto.wire.MirrorMessages;
-import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorIdentity;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.proto.types.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
@@ -26,7 +23,10 @@ import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.RevokeMirrorIdentityRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
 import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.MirrorMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

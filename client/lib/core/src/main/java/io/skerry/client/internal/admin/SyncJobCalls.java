@@ -1,8 +1,6 @@
 package io.skerry.client.internal.admin;
 
-import io.skerry.proto.wire.SyncJobMessages;
 import io.skerry.client.admin.ReportedSyncJob;
-import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
@@ -11,13 +9,12 @@ import io.skerry.proto.rpc.ListSyncJobsRequest;
 import io.skerry.proto.rpc.RemoveSyncJobRequest;
 import io.skerry.proto.rpc.ReportSyncJobRequest;
 import io.skerry.proto.rpc.SyncJobInfo;
-import io.skerry.proto.rpc.SyncJobReport;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;
+import io.skerry.proto.types.SyncJobStatus;
+import io.skerry.proto.wire.SyncJobMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// Implements [SyncJobs] with requests to the leader of the root group.
 final class SyncJobCalls implements SyncJobs {
@@ -59,5 +56,4 @@ final class SyncJobCalls implements SyncJobs {
     var request = RemoveSyncJobRequest.newBuilder().setUser(user).setJobId(id);
     calls.administer(SyncJobServiceGrpc.getRemoveSyncJobMethod(), it -> request.setId(it).build());
   }
-
 }

@@ -20,10 +20,10 @@ export function duration(millis, round = rounded) {
   return `${round(millis / size)} ${unit}`;
 }
 
-export const dateTime = (epochMillis) => DATE_TIME.format(epochMillis);
+export const dateTime = (time) => DATE_TIME.format(new Date(time));
 
-export function relativeTime(epochMillis) {
-  const age = Date.now() - epochMillis;
+export function relativeTime(time) {
+  const age = Date.now() - new Date(time);
   if (Math.abs(age) < 5000) return 'just now';
   return age > 0 ? `${duration(age, Math.floor)} ago` : `in ${duration(-age, Math.round)}`;
 }

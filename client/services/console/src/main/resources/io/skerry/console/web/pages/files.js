@@ -16,7 +16,7 @@ const ROOT_COLUMNS = [
   { title: 'Namespace', cell: (it) => html`<${EntryName} icon="layers" name=${it.name} href=${link(it.path)} />` },
   { title: 'Owner', cell: (it) => it.owner },
   { title: 'Group', cell: (it) => it.group },
-  { title: 'Modified', cell: (it) => html`<${Time} value=${it.modified} />` },
+  { title: 'Modified', cell: (it) => html`<${Time} value=${it.mtime} />` },
 ];
 
 function Roots() {
@@ -52,7 +52,7 @@ function Browse({ place, params }) {
   const query = useQuery('/api/files/stat', { path });
   const entry = query.data;
   if (!entry) return html`<${Card} flush><${Async} query=${query} /><//>`;
-  const folder = entry.type === 'DIRECTORY';
+  const folder = entry.type === 'directory';
   return html`
     ${snapshot && html`
       <${Notice}>

@@ -7,7 +7,7 @@ import { Async, Badge, Button, Card, Empty, PageHeader, Table, Time } from '../u
 import { confirm, toastError } from '../ui/dialogs.js';
 
 const POLLING = { every: 5000 };
-const ARROWS = { PRIMARY: '→', REPLICA: '←', PEER: '↔' };
+const ARROWS = { primary: '→', replica: '←', peer: '↔' };
 const TONES = {
   'in-sync': 'ok',
   idle: 'ok',
@@ -22,9 +22,9 @@ const TONES = {
   silent: 'danger',
 };
 
-const label = (name) => capitalize(name.toLowerCase().replace(/[-_]/g, ' '));
+const label = (name) => capitalize(name.replaceAll('-', ' '));
 const note = (text) => text && html`<p class="muted small note">${text}</p>`;
-const stateBadge = (state) => html`<${Badge} tone=${TONES[state.toLowerCase()]}>${label(state)}<//>`;
+const stateBadge = (state) => html`<${Badge} tone=${TONES[state]}>${label(state)}<//>`;
 const none = () => html`<span class="muted">None</span>`;
 const problems = (value, tone) => (value ? html`<${Badge} tone=${tone}>${count(value)}<//>` : none());
 const backlog = (files, size) =>
@@ -32,7 +32,7 @@ const backlog = (files, size) =>
 
 function describeLink({ namespace, role, peer }) {
   const other = `/${peer.namespace} at ${peer.address || peer.clusterId}`;
-  return `/${namespace} (${role.toLowerCase()}) ${ARROWS[role] ?? '–'} ${other}`;
+  return `/${namespace} (${role}) ${ARROWS[role] ?? '–'} ${other}`;
 }
 
 function linkProblems({ freezeReason, status: { report, silent } }) {
@@ -64,11 +64,12 @@ const mirrorColumns = (change) => [
     title: 'Last success',
     // A report's lag is the time since both sides were known to agree.
     cell: ({ link: { role, recoveryPoint, status } }) => {
-      const reported = role === 'PEER' && status.sinceReport !== null ? Date.now() - status.report.lag : null;
+      const known = role === 'peer' && status.sinceReportMillis !== null;
+      const reported = known ? Date.now() - status.report.lagMillis : null;
       return html`<${Time} value=${recoveryPoint?.sourceTime ?? reported} />`;
     },
   },
-  { title: 'Lag', kind: 'number', cell: ({ report }) => (report.lag ? duration(report.lag) : none()) },
+  { title: 'Lag', kind: 'number', cell: ({ report }) => (report.lagMillis ? duration(report.lagMillis) : none()) },
   { title: 'Backlog', kind: 'number', cell: ({ report }) => backlog(report.backlogFiles, report.backlogBytes) },
   { title: 'Conflicts', kind: 'number', cell: ({ report }) => problems(report.conflicts, 'warn') },
   { title: 'Actions', kind: 'actions', cell: ({ link }) => html`<${PauseButton} link=${link} change=${change} />` },
@@ -84,7 +85,7 @@ function Mirrors() {
     <${Card} flush title="Mirrors" description="Namespaces that are replicated between clusters.">
       <${Async} query=${query}>${(mirrors) => html`
         <${Table} label="Mirrors" columns=${mirrorColumns(changeAndReload(query))} empty=${empty}
-          rows=${mirrors.map((it) => ({ ...it, report: it.link.status.report }))}
+          rows=${mirrors.map((it) => ({ link: { ...it, ...it.config }, state: it.state, report: it.status.report }))}
           rowKey=${({ link }) => `${link.namespace}/${link.id}`} />`}
       <//>
     <//>`;
@@ -103,7 +104,7 @@ const jobColumns = (change) => [
   { title: 'State', cell: (job) => [stateBadge(job.overdue ? 'overdue' : job.state), note(job.message)] },
   {
     title: 'Last success',
-    cell: ({ sinceLastSuccess: age }) => html`<${Time} value=${age === null ? null : Date.now() - age} />`,
+    cell: ({ sinceLastSuccessMillis: age }) => html`<${Time} value=${age === null ? null : Date.now() - age} />`,
   },
   { title: 'Pending', kind: 'number', cell: (job) => backlog(job.pendingFiles, job.pendingBytes) },
   { title: 'Errors', kind: 'number', cell: (job) => problems(job.errors, 'danger') },

@@ -14,7 +14,6 @@ const TABS = [
 ];
 const ROLES = [['user', 'User'], ['operator', 'Operator (read-only)'], ['admin', 'Administrator']];
 
-const unsigned = (id) => id >>> 0;
 const splitNames = (text) => text.split(/[\s,]+/).filter(Boolean);
 const badges = (names) => html`<div class="row">${names.map((name) => html`<${Badge}>${name}<//>`)}</div>`;
 
@@ -77,7 +76,7 @@ const revoke = ({ name }, change) => confirm({
 
 const deleteUser = ({ name, uid }, change) => confirm({
   title: `Delete user ${name}?`,
-  message: `The account, its credentials and its grants are deleted permanently. Files keep user ID ${unsigned(uid)}.`,
+  message: `The account, its credentials and its grants are deleted permanently. Files keep user ID ${uid}.`,
   action: 'Delete user',
   typeName: name,
   onConfirm: () => change('/api/users/delete', { name }, `Deleted user ${name}`),
@@ -86,7 +85,7 @@ const deleteUser = ({ name, uid }, change) => confirm({
 const deleteGroup = ({ name, gid, members }, change) => confirm({
   title: `Delete group ${name}?`,
   message: `The group has ${plural(members.length, 'member')}. It is deleted permanently, with its grants. `
-    + `Files keep group ID ${unsigned(gid)}.`,
+    + `Files keep group ID ${gid}.`,
   action: 'Delete group',
   typeName: name,
   onConfirm: () => change('/api/groups/delete', { name, removeMembers: members.length > 0 }, `Deleted group ${name}`),
@@ -98,7 +97,7 @@ const userColumns = (change) => [
     cell: ({ name }) =>
       html`<strong>${name}</strong> ${name === session.get().user && html`<${Badge} tone="info">You<//>`}`,
   },
-  { title: 'User ID', cell: (user) => unsigned(user.uid) },
+  { title: 'User ID', cell: (user) => user.uid },
   { title: 'Groups', cell: (user) => badges([...new Set([user.group, ...user.groups])]) },
   { title: 'Last revoked', cell: (user) => html`<${Time} value=${user.revokedAt} />` },
   {
@@ -115,7 +114,7 @@ const userColumns = (change) => [
 
 const groupColumns = (change) => [
   { title: 'Name', cell: (group) => html`<strong>${group.name}</strong>` },
-  { title: 'Group ID', cell: (group) => unsigned(group.gid) },
+  { title: 'Group ID', cell: (group) => group.gid },
   { title: 'Members', cell: (group) => badges(group.members) },
   {
     title: 'Actions',

@@ -86,10 +86,10 @@ function usePlot(chart, traffic, onCursor) {
     };
   }, [themeName]);
   useLayoutEffect(() => {
-    const times = traffic.points.map((point) => point.time / 1000);
+    const times = traffic.points.map((point) => Date.parse(point.time) / 1000);
     const values = chart.series.map(([, value]) => traffic.points.map((point) => value(point) ?? null));
-    const start = (traffic.points.find((point) => point.metadata)?.time ?? traffic.now) / 1000;
-    const max = traffic.now / 1000;
+    const start = Date.parse(traffic.points.find((point) => point.metadata)?.time ?? traffic.now) / 1000;
+    const max = Date.parse(traffic.now) / 1000;
     plot.current.setData([times, ...values], false);
     plot.current.setScale('x', { min: Math.min(start, max - MIN_WINDOW_SECONDS), max });
   }, [themeName, traffic]);
@@ -108,7 +108,7 @@ function Chart({ chart, traffic }) {
     <section class="card chart" aria-label=${title}>
       <div class="spread">
         <h2>${title}</h2>
-        <span class="muted small">${hovered ? CLOCK.format(hovered.time) : note}</span>
+        <span class="muted small">${hovered ? CLOCK.format(new Date(hovered.time)) : note}</span>
       </div>
       <dl>
         ${series.map(([name, value], i) => html`

@@ -11,7 +11,7 @@ const PAUSE_EFFECTS = {
   gc: 'Until then, the space of deleted files is not freed.',
 };
 
-function JobAction({ job: { name, pausedFor }, onChange }) {
+function JobAction({ job: { name, pausedForMillis }, onChange }) {
   const pause = ({ minutes }) => post('/api/jobs/pause', { name, minutes: Number(minutes) }).then(onChange);
   const resume = () => pause({ minutes: 0 }).catch(toastError);
   const ask = () => openDialog(html`
@@ -19,12 +19,14 @@ function JobAction({ job: { name, pausedFor }, onChange }) {
       <p>The job resumes automatically after this time. ${PAUSE_EFFECTS[name]}</p>
       <${DurationField} />
     <//>`);
-  const [title, icon, onClick] = pausedFor ? ['Resume', 'play', resume] : ['Pause', 'pause', ask];
+  const [title, icon, onClick] = pausedForMillis ? ['Resume', 'play', resume] : ['Pause', 'pause', ask];
   return html`<${Button} small kind="ghost" icon=${icon} label="${title} ${name}" onClick=${onClick}>${title}<//>`;
 }
 
-const state = ({ pausedFor }) =>
-  pausedFor ? html`<${Badge} tone="warn">Paused for ${duration(pausedFor)}<//>` : html`<${Badge} tone="ok">Enabled<//>`;
+const state = ({ pausedForMillis }) =>
+  pausedForMillis
+    ? html`<${Badge} tone="warn">Paused for ${duration(pausedForMillis)}<//>`
+    : html`<${Badge} tone="ok">Enabled<//>`;
 
 export function Jobs() {
   const query = useQuery('/api/jobs', {}, { every: 10_000 });

@@ -13,7 +13,7 @@ export const DurationField = () =>
 
 const INSTALLATIONS = [['service', 'System service (systemd)'], ['manual', 'Current directory, started by hand']];
 
-function JoinInstructions({ name, role, token, lifetime }) {
+function JoinInstructions({ name, role, token, lifetimeMillis }) {
   const [service, setService] = useState(true);
   const joined = useCluster().data?.nodes.some((node) => node.name === name && isUp(node));
   const parent = service ? '/var/lib/skerry' : '.';
@@ -29,7 +29,9 @@ function JoinInstructions({ name, role, token, lifetime }) {
         onChange=${(event) => setService(event.target.value === 'service')} />
       ${role === 'metadata' && html`
         <p>First copy the cluster's master key to <code>${parent}/keys/master.key</code>, with mode 0600.</p>`}
-      <p>Run these commands on the new machine. The token is a secret and works once within ${duration(lifetime)}.</p>
+      <p>
+        Run these commands on the new machine. The token is a secret and works once within ${duration(lifetimeMillis)}.
+      </p>
       <${CommandLine} text=${join} />
       <${CommandLine} text=${start} />
       <p class="muted small">To choose the address, add <code>--host</code> or <code>--port</code> to the first one.</p>

@@ -66,8 +66,8 @@ export function NodeDetails({ node, cluster }) {
     ['State', html`<${NodeState} node=${node} cluster=${cluster} />`],
     ['Location', `Site ${node.site}${node.rack ? `, rack ${node.rack}` : ''}`],
     ['Address', node.address && html`<code>${node.address}</code>`],
-    ['Last heartbeat', `${duration(node.lastSeenAgo)} ago`],
-    ['Uptime', node.telemetry && duration(node.telemetry.uptime)],
+    ['Last heartbeat', `${duration(node.lastSeenAgoMillis)} ago`],
+    ['Uptime', node.telemetry && duration(node.telemetry.uptimeMillis)],
     ['Used', node.capacityBytes > 0 && html`<${Usage} space=${node} name=${node.name} />`],
   ];
   return html`

@@ -49,13 +49,13 @@ const REPLICA_COLUMNS = [
   { title: 'Log written', cell: (it) => html`<${Time} value=${it.logModifiedAt} />` },
   {
     title: 'Last had a leader',
-    cell: (it) => (it.leaderContactAgo == null ? 'Not since it started' : `${duration(it.leaderContactAgo)} ago`),
+    cell: ({ leaderContactAgoMillis: age }) => (age == null ? 'Not since it started' : `${duration(age)} ago`),
   },
 ];
 
 export function OutageDetails({ outage: { report, recovery } }) {
   const replicas = report.groups
-    .filter((group) => group.state === 'NO_QUORUM')
+    .filter((group) => group.state === 'no-quorum')
     .flatMap((group) => group.replicas.map((replica) => ({ ...group, ...replica })));
   return html`
     <${Card} flush title="Ways to recover" description="In order of preference. See docs/operations/backup.md.">

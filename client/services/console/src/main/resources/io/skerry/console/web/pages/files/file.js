@@ -7,19 +7,20 @@ import { link } from './paths.js';
 import { Preview } from './text.js';
 
 function permissions({ mode, hasAcl }) {
-  const letters = [...'rwxrwxrwx'].map((letter, index) => (mode & (0o400 >> index) ? letter : '-')).join('');
-  return html`<code>${letters} (${mode.toString(8).padStart(4, '0')})</code>${hasAcl && ' with an ACL'}`;
+  const bits = parseInt(mode, 8);
+  const letters = [...'rwxrwxrwx'].map((letter, index) => (bits & (0o400 >> index) ? letter : '-')).join('');
+  return html`<code>${letters} (${mode.padStart(4, '0')})</code>${hasAcl && ' with an ACL'}`;
 }
 
 export function FileView({ entry, place: { path, snapshot } }) {
-  const regular = entry.type === 'REGULAR';
+  const regular = entry.type === 'regular';
   const details = [
     ['Size', html`<span title=${plural(entry.size, 'byte')}>${bytes(entry.size)}</span>`],
-    ['Modified', dateTime(entry.modified)],
+    ['Modified', dateTime(entry.mtime)],
     ['Owner', entry.owner],
     ['Group', entry.group],
     ['Permissions', permissions(entry)],
-    ['Version', html`<code>${entry.version}</code>`],
+    ['Version', html`<code>${entry.versionId}</code>`],
   ];
   const actions = html`
     ${!snapshot && html`

@@ -13,7 +13,7 @@ import { link, locate } from './paths.js';
 import { previewRestore } from './restore.js';
 import { enqueue, onUploaded } from './uploads.js';
 
-const isFolder = (entry) => entry.type === 'DIRECTORY';
+const isFolder = (entry) => entry.type === 'directory';
 
 function createFolder(parent, reload) {
   openDialog(html`
@@ -33,11 +33,12 @@ function rename({ path, inode, name: oldName }, reload) {
     <//>`);
 }
 
-function describeDeletion({ type }, { effect, retention, versioned }) {
-  if (effect === 'UNLINK') return 'The file remains under its other hard links. This name does not go to the trash.';
-  const subject = { DIRECTORY: 'The folder and everything in it', SYMBOLIC_LINK: 'Only the link' }[type] ?? 'The file';
-  if (effect === 'TRASH') return `${subject} will move to the trash and stay there for up to ${duration(retention)}.`;
-  const recovery = versioned && type !== 'SYMBOLIC_LINK'
+function describeDeletion({ type }, { effect, retentionMillis: retention, versioned }) {
+  if (effect === 'unlink') return 'The file remains under its other hard links. This name does not go to the trash.';
+  const subjects = { directory: 'The folder and everything in it', 'symbolic-link': 'Only the link' };
+  const subject = subjects[type] ?? 'The file';
+  if (effect === 'trash') return `${subject} will move to the trash and stay there for up to ${duration(retention)}.`;
+  const recovery = versioned && type !== 'symbolic-link'
     ? 'Content that has a file version can be recovered under “Deleted files” until that version expires.'
     : 'Only an existing snapshot can bring it back.';
   return `${subject} will be deleted. This namespace has no trash. ${recovery}`;
@@ -46,7 +47,7 @@ function describeDeletion({ type }, { effect, retention, versioned }) {
 async function remove(entry, reload) {
   const { path, inode, name } = entry;
   const plan = await get('/api/files/deletion-plan', { path });
-  const trashed = plan.effect === 'TRASH';
+  const trashed = plan.effect === 'trash';
   confirm({
     title: html`Delete <${Name} text=${name} />?`,
     message: describeDeletion(entry, plan),
@@ -60,7 +61,7 @@ async function remove(entry, reload) {
 
 function Actions({ entry, snapshot, reload }) {
   const { path, name } = entry;
-  const regular = entry.type === 'REGULAR';
+  const regular = entry.type === 'regular';
   const action = (icon, verb, onClick) => html`<${RowAction} ...${{ icon, verb, name, onClick }} />`;
   const download = regular && action('download', 'Download', () => downloadFile(path));
   if (snapshot) return [download, action('restore', 'Restore', () => previewRestore(snapshot, locate(path).livePath))];
@@ -73,14 +74,14 @@ function Actions({ entry, snapshot, reload }) {
 }
 
 function Listing({ page, snapshot, params, reload }) {
-  const nameCell = ({ type, name, path, target }) => html`
+  const nameCell = ({ type, name, path, linkTarget: target }) => html`
     <${EntryName} type=${type} name=${name} href=${link(path)}>
       ${target && html`<div class="muted small">Link to <${Name} text=${target} /></div>`}
     <//>`;
   const columns = [
     { title: 'Name', cell: nameCell },
-    { title: 'Size', kind: 'number', cell: (entry) => (entry.type === 'REGULAR' ? bytes(entry.size) : '–') },
-    { title: 'Modified', cell: (entry) => dateTime(entry.modified) },
+    { title: 'Size', kind: 'number', cell: (entry) => (entry.type === 'regular' ? bytes(entry.size) : '–') },
+    { title: 'Modified', cell: (entry) => dateTime(entry.mtime) },
     { title: 'Owner', cell: (entry) => entry.owner },
     { title: 'Actions', kind: 'actions', cell: (entry) => html`<${Actions} ...${{ entry, snapshot, reload }} />` },
   ];

@@ -8,7 +8,7 @@ const AMBIGUOUS = /\\|(?<=^|[ /]) | (?=$|\/)/u;
 const IN_NAMES = new RegExp(`((?!${PART_OF_EMOJI.source})${INVISIBLE.source}|${AMBIGUOUS.source})`, 'gu');
 const IN_CONTENT = /((?!\t)[\p{Cc}\p{Bidi_Control}])/gu;
 const SHORT_ESCAPES = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' };
-const TYPE_ICONS = { DIRECTORY: 'folder', SYMBOLIC_LINK: 'link' };
+const TYPE_ICONS = { directory: 'folder', 'symbolic-link': 'link' };
 
 const escape = (char) => SHORT_ESCAPES[char] ?? `\\u{${char.codePointAt(0).toString(16).toUpperCase()}}`;
 

@@ -9,18 +9,18 @@ import { Name, printable } from './names.js';
 
 const POLL_MILLIS = 400;
 const ACTIONS = {
-  CREATE: { title: 'Create', past: 'created', tone: 'ok' },
-  REPLACE: { title: 'Replace', past: 'replaced', tone: 'warn' },
-  UPDATE: { title: 'Attributes', past: 'updated', tone: 'neutral' },
-  DELETE: { title: 'Delete', past: 'deleted', tone: 'danger' },
-  UNCHANGED: { past: 'unchanged' },
+  create: { title: 'Create', past: 'created', tone: 'ok' },
+  replace: { title: 'Replace', past: 'replaced', tone: 'warn' },
+  update: { title: 'Attributes', past: 'updated', tone: 'neutral' },
+  delete: { title: 'Delete', past: 'deleted', tone: 'danger' },
+  unchanged: { past: 'unchanged' },
 };
 const STATES = {
-  RUNNING: ['Restoring', 'info'],
-  FINISHED: ['Restore complete', 'ok'],
-  INCOMPLETE: ['Restore incomplete', 'warn'],
-  STOPPED: ['Restore stopped; repeat it to continue', 'warn'],
-  FAILED: ['Restore failed', 'danger'],
+  running: ['Restoring', 'info'],
+  finished: ['Restore complete', 'ok'],
+  incomplete: ['Restore incomplete', 'warn'],
+  stopped: ['Restore stopped; repeat it to continue', 'warn'],
+  failed: ['Restore failed', 'danger'],
 };
 
 const stop = (id) => post('/api/restores/stop', { id }).catch(toastError);
@@ -28,13 +28,13 @@ const stop = (id) => post('/api/restores/stop', { id }).catch(toastError);
 const totals = (counts) =>
   Object.keys(ACTIONS).filter((it) => counts[it]).map((it) => `${count(counts[it])} ${ACTIONS[it].past}`).join(', ');
 
-const changeCount = ({ UNCHANGED, ...changed }) => Object.values(changed).reduce((sum, value) => sum + value, 0);
+const changeCount = ({ unchanged, ...changed }) => Object.values(changed).reduce((sum, value) => sum + value, 0);
 
 /** Polls a job until it ends. */
 function useJob(id) {
   const [ended, setEnded] = useState();
   const query = useQuery(ended ? null : '/api/restores/status', { id }, { every: POLL_MILLIS });
-  if (query.data && query.data.state !== 'RUNNING') setEnded(query);
+  if (query.data && query.data.state !== 'running') setEnded(query);
   return ended ?? query;
 }
 
@@ -49,34 +49,34 @@ const Problems = ({ job }) =>
 
 export function RestoreStatus({ job }) {
   const { id, request, started, state, counts, problemCount, safetySnapshot } = job;
-  const [title, tone] = STATES[state === 'FINISHED' && problemCount ? 'INCOMPLETE' : state];
+  const [title, tone] = STATES[state === 'finished' && problemCount ? 'incomplete' : state];
   return html`
     <${Notice} tone=${tone} title=${title}>
       <p><${Name} text=${request.path} /> from <${Name} text=${request.snapshot} />, <${Time} value=${started} /></p>
       <p>${totals(counts)}</p>
       ${safetySnapshot && html`<p>The previous state is in the snapshot ${safetySnapshot}.</p>`}
       <${Problems} job=${job} />
-      ${state === 'RUNNING' && html`<${Button} small onClick=${() => stop(id)}>Stop<//>`}
+      ${state === 'running' && html`<${Button} small onClick=${() => stop(id)}>Stop<//>`}
     <//>`;
 }
 
 function ProgressDialog({ id }) {
   const show = (job) => html`
     <${RestoreStatus} job=${job} />
-    ${job.state === 'RUNNING' && html`<p class="muted">You can close this and follow it on the Snapshots tab.</p>`}`;
+    ${job.state === 'running' && html`<p class="muted">You can close this and follow it on the Snapshots tab.</p>`}`;
   return html`<${Dialog} title="Restore from snapshot"><${Async} query=${useJob(id)}>${show}<//><//>`;
 }
 
 function Plan({ job }) {
   const { state, counts, changes, problemCount } = job;
   const total = changeCount(counts);
-  if (state === 'FINISHED' && !total && !problemCount) {
+  if (state === 'finished' && !total && !problemCount) {
     return html`<${Notice} tone="ok">There is nothing to restore: this path already matches the snapshot.<//>`;
   }
   const items = changes.toSorted((a, b) => a.path.localeCompare(b.path)).map(({ action, path }) =>
     html`<${Badge} tone=${ACTIONS[action].tone}>${ACTIONS[action].title}<//><${Name} text=${path} />`);
   return html`
-    <p role="status"><strong>${state === 'RUNNING' ? 'Comparing…' : 'Preview:'}</strong> ${totals(counts)}</p>
+    <p role="status"><strong>${state === 'running' ? 'Comparing…' : 'Preview:'}</strong> ${totals(counts)}</p>
     <${Excerpt} label="Changes" items=${items} total=${total} />
     ${problemCount > 0 && html`
       <${Notice} tone="warn" title=${plural(problemCount, 'problem')}><${Problems} job=${job} /><//>`}`;
@@ -85,7 +85,7 @@ function Plan({ job }) {
 function PreviewDialog({ id, snapshot, path }) {
   const query = useJob(id);
   useLayoutEffect(() => () => stop(id), []);
-  const ready = query.data?.state === 'FINISHED' && changeCount(query.data.counts) > 0;
+  const ready = query.data?.state === 'finished' && changeCount(query.data.counts) > 0;
   async function start() {
     const job = await post('/api/restores/start', { snapshot, path, dryRun: false });
     return { dialog: html`<${ProgressDialog} id=${job.id} />` };

@@ -11,7 +11,7 @@ import { previewRestore, RestoreStatus } from './restore.js';
 import { Diff } from './text.js';
 
 const POLL_MILLIS = 3000;
-const CHANGE_TONES = { CREATED: 'ok', MODIFIED: 'warn', DELETED: 'danger', RENAMED: 'info' };
+const CHANGE_TONES = { created: 'ok', modified: 'warn', deleted: 'danger', renamed: 'info' };
 
 function create(namespace, reload) {
   const suggestion = new Date().toISOString().slice(0, 19).replace('T', '-').replaceAll(':', '');
@@ -82,11 +82,11 @@ function ChangeTable({ place: { root, snapshots }, params, comparison: { changes
       <//>
     <//>`);
   const pathCell = ({ kind, type, path, from }) => html`
-    <${EntryName} type=${type} name=${path} href=${link(within(kind === 'DELETED' ? params.from : params.to, path))}>
+    <${EntryName} type=${type} name=${path} href=${link(within(kind === 'deleted' ? params.from : params.to, path))}>
       ${from && html`<div class="muted small">Was <${Name} text=${from} /></div>`}
     <//>`;
-  const kindCell = ({ kind }) => html`<${Badge} tone=${CHANGE_TONES[kind]}>${capitalize(kind.toLowerCase())}<//>`;
-  const actions = ({ kind, type, path, dataChanged }) => kind === 'MODIFIED' && type === 'REGULAR' && dataChanged &&
+  const kindCell = ({ kind }) => html`<${Badge} tone=${CHANGE_TONES[kind]}>${capitalize(kind)}<//>`;
+  const actions = ({ kind, type, path, dataChanged }) => kind === 'modified' && type === 'regular' && dataChanged &&
     html`<${Button} small label="Show changes to ${printable(path)}" onClick=${() => showDiff(path)}>Show changes<//>`;
   const columns = [
     { title: 'Path', cell: pathCell },

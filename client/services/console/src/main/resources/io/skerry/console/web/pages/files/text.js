@@ -4,9 +4,9 @@ import { Async, Empty, Notice } from '../../ui/components.js';
 import { printableLine } from './names.js';
 
 const NO_DIFF = {
-  EQUAL: ['No differences', 'The contents are identical.'],
-  BINARY: ['Binary files differ', 'Download both to compare them.'],
-  TOO_LARGE: ['Too large to compare', 'The limit is 1 MiB. Download both to compare them.'],
+  equal: ['No differences', 'The contents are identical.'],
+  binary: ['Binary files differ', 'Download both to compare them.'],
+  'too-large': ['Too large to compare', 'The limit is 1 MiB. Download both to compare them.'],
 };
 
 /** A line is `{ gutters, text, kind }`. */
@@ -22,7 +22,7 @@ const Lines = ({ label, lines, truncated }) => html`
 /** Shows a file as plain text, whatever its type. */
 export function Preview({ path, version }) {
   function show({ kind, text, truncated }) {
-    if (kind === 'BINARY') return html`<${Empty} icon="file" title="No preview">This is not a text file.<//>`;
+    if (kind === 'binary') return html`<${Empty} icon="file" title="No preview">This is not a text file.<//>`;
     if (!text) return html`<${Empty} icon="file" title="This file is empty" />`;
     const lines = text.replace(/\r?\n$/, '').split(/\r?\n/).map((line, i) => ({ gutters: [i + 1], text: line }));
     return html`<${Lines} label="Preview" lines=${lines} truncated=${truncated} />`;
@@ -47,7 +47,7 @@ function parseHunks(diff) {
 /** Shows the differences between two files, or two versions of one. */
 export function Diff({ path, version, oldPath = path, oldVersion }) {
   function show({ kind, text, truncated }) {
-    if (kind === 'TEXT') return html`<${Lines} label="Changes" lines=${parseHunks(text)} truncated=${truncated} />`;
+    if (kind === 'text') return html`<${Lines} label="Changes" lines=${parseHunks(text)} truncated=${truncated} />`;
     const [title, advice] = NO_DIFF[kind];
     return html`<${Empty} icon="file" title=${title}>${advice}<//>`;
   }

@@ -11,7 +11,7 @@ import { parentOf } from './paths.js';
 const PURGE_NOTE = 'This cannot be undone. Snapshots and file versions keep their copies.';
 const PERIODS = [['0', 'At any time'], ['3600', 'In the last hour'], ['86400', 'In the last day']];
 
-function restore(namespace, { id, file, parentExists }, reload) {
+function restore(namespace, { id, status: file, parentExists }, reload) {
   async function submit({ target }) {
     const restored = await post('/api/trash/restore', { namespace, id, target }).finally(reload);
     toast(`Restored ${printable(restored.path)}`);
@@ -51,7 +51,7 @@ function restoreFolder(initialPath, reload) {
     <//>`);
 }
 
-const purge = (namespace, { id, file }, reload) =>
+const purge = (namespace, { id, status: file }, reload) =>
   confirm({
     title: html`Permanently delete <${Name} text=${file.name} />?`,
     message: PURGE_NOTE,
@@ -71,28 +71,28 @@ const emptyTrash = (namespace, reload) =>
     },
   });
 
-function Items({ namespace, listing: { retention, page }, reload }) {
-  const nameCell = ({ file }) => html`
+function Items({ namespace, listing: { retentionMillis, page }, reload }) {
+  const nameCell = ({ status: file }) => html`
     <${EntryName} type=${file.type} name=${file.name}>
       <div class="muted small">In <${Name} text=${parentOf(file.path)} /></div>
     <//>`;
   const actions = (item) => html`
-    <${Button} small label="Restore ${printable(item.file.name)}" onClick=${() => restore(namespace, item, reload)}>
+    <${Button} small label="Restore ${printable(item.status.name)}" onClick=${() => restore(namespace, item, reload)}>
       Restore
     <//>
-    ${item.file.type === 'DIRECTORY' && html`
-      <${RowAction} icon="folder" verb="Restore the contents of" name=${item.file.name}
-        onClick=${() => restoreFolder(item.file.path, reload)} />`}
-    <${RowAction} icon="trash" verb="Permanently delete" name=${item.file.name}
+    ${item.status.type === 'directory' && html`
+      <${RowAction} icon="folder" verb="Restore the contents of" name=${item.status.name}
+        onClick=${() => restoreFolder(item.status.path, reload)} />`}
+    <${RowAction} icon="trash" verb="Permanently delete" name=${item.status.name}
       onClick=${() => purge(namespace, item, reload)} />`;
   const columns = [
     { title: 'Name', cell: nameCell },
-    { title: 'Size', kind: 'number', cell: ({ file }) => (file.type === 'REGULAR' ? bytes(file.size) : '–') },
-    { title: 'Deleted', cell: ({ deleted }) => html`<${Time} value=${deleted} />` },
-    { title: 'Deleted by', cell: ({ deletedBy }) => deletedBy },
+    { title: 'Size', kind: 'number', cell: ({ status: file }) => (file.type === 'regular' ? bytes(file.size) : '–') },
+    { title: 'Deleted', cell: ({ removedAt }) => html`<${Time} value=${removedAt} />` },
+    { title: 'Deleted by', cell: ({ removedBy }) => removedBy },
     { title: 'Actions', kind: 'actions', cell: actions },
   ];
-  const empty = retention
+  const empty = retentionMillis
     ? html`<${Empty} icon="trash" title="Nothing in the trash">Deleted items that you may restore appear here.<//>`
     : html`
       <${Empty} icon="trash" title="The trash is disabled">
@@ -109,9 +109,11 @@ export function Trash({ place: { namespace }, params }) {
   const { data, reload } = query;
   const isEmpty = !data?.page.entries.length;
   return html`
-    ${data?.retention !== 0 && html`
+    ${data?.retentionMillis !== 0 && html`
       <div class="row toolbar">
-        <p class="muted">${data && `Items stay for up to ${duration(data.retention)} and count toward the quota.`}</p>
+        <p class="muted">
+          ${data && `Items stay for up to ${duration(data.retentionMillis)} and count toward the quota.`}
+        </p>
         <div class="row">
           <${Button} icon="folder" disabled=${isEmpty} onClick=${() => restoreFolder(`/${namespace}`, reload)}>
             Restore a folder

@@ -50,7 +50,7 @@ async function send(item, signal) {
     const plan = await get('/api/files/upload-plan', { path }, signal);
     if (plan.existing) return { state: 'conflict', conflict: plan };
   }
-  const params = { path, replace: item.conflict?.existing.version };
+  const params = { path, replace: item.conflict?.existing.versionId };
   await upload('/api/files/upload', params, item.file, { signal, onProgress: (sent) => update([item], { sent }) });
   completions.dispatchEvent(new Event(item.folder));
   return { state: 'done' };
@@ -84,7 +84,7 @@ function Conflict({ item }) {
   const { existing, versioned } = item.conflict;
   return html`
     <p>
-      ${`Already exists in ${printable(item.folder)} (${bytes(existing.size)}, ${relativeTime(existing.modified)}). `}
+      ${`Already exists in ${printable(item.folder)} (${bytes(existing.size)}, ${relativeTime(existing.mtime)}). `}
       ${versioned ? 'Replacing it keeps its version history.' : 'This namespace keeps no earlier versions.'}
     </p>
     <div class="row">

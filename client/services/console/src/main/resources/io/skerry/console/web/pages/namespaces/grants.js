@@ -5,9 +5,9 @@ import { Async, Badge, Button, Card, Empty, Table } from '../../ui/components.js
 import { confirm, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 
 const ROLES = [
-  ['READER', 'Reader: list and read'],
-  ['WRITER', 'Writer: also change files'],
-  ['OWNER', 'Owner: also grant roles'],
+  ['reader', 'Reader: list and read'],
+  ['writer', 'Writer: also change files'],
+  ['owner', 'Owner: also grant roles'],
 ];
 
 const title = (grantee) => capitalize(grantee.replace(':', ' '));
@@ -34,11 +34,11 @@ export function Grants({ namespace: { name, roles }, change }) {
     title: 'Remove this grant?',
     message: `${title(grantee)} loses access to /${name} within a minute, unless another grant applies.`,
     action: 'Remove',
-    onConfirm: () => grant({ grantee, role: 'NONE' }),
+    onConfirm: () => grant({ grantee, role: 'none' }),
   });
   const columns = [
     { title: 'Grantee', cell: title },
-    { title: 'Role', cell: (grantee) => html`<${Badge}>${capitalize(roles[grantee].toLowerCase())}<//>` },
+    { title: 'Role', cell: (grantee) => html`<${Badge}>${capitalize(roles[grantee])}<//>` },
     {
       title: 'Actions',
       kind: 'actions',
@@ -51,7 +51,7 @@ export function Grants({ namespace: { name, roles }, change }) {
     <${Card} flush title="Grants" description="The highest role applies. File permissions restrict it further."
       actions=${html`<${Button} small icon="plus" onClick=${() => edit()}>Add grant<//>`}>
       <${Table} label="Grants" columns=${columns} rowKey=${String}
-        rows=${Object.keys(roles).filter((grantee) => roles[grantee] !== 'NONE').sort()}
+        rows=${Object.keys(roles).filter((grantee) => roles[grantee] !== 'none').sort()}
         empty=${html`<${Empty} icon="lock" title="No grants" />`} />
     <//>`;
 }
