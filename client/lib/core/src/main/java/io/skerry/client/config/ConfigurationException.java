@@ -1,6 +1,5 @@
 package io.skerry.client.config;
 
-
 /// Thrown if the client configuration is missing or invalid. The one-line message names the file or
 /// key and the problem.
 public final class ConfigurationException extends RuntimeException {

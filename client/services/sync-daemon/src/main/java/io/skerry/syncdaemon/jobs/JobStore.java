@@ -1,9 +1,9 @@
 package io.skerry.syncdaemon.jobs;
 
-import io.skerry.proto.files.DurableFiles;
-import io.skerry.proto.files.FileProtection;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
 import java.io.ByteArrayOutputStream;
