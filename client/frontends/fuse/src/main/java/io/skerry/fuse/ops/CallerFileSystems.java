@@ -56,7 +56,7 @@ public final class CallerFileSystems {
   public static CallerFileSystems multiUser(Skerry skerry, int mountOwnerUid)
       throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
-    boolean superuser = user.role().equals(Role.ADMIN.label());
+    boolean superuser = user.role().equals(Optional.of(Role.ADMIN));
     if (!superuser && user.impersonationRanges().isEmpty()) {
       throw SkerryException.of(
           ErrorCode.NOT_PERMITTED,

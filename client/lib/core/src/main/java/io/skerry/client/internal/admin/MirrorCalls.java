@@ -164,7 +164,7 @@ final class MirrorCalls implements Mirrors {
   @Override
   public void delete(String namespace, String id) throws SkerryException {
     String principal = get(namespace, id).principal();
-    boolean own = cluster.whoAmI().role().equals(Role.MIRROR.label());
+    boolean own = cluster.whoAmI().role().equals(Optional.of(Role.MIRROR));
     // Where possible, revoke first: after a crash, only the row would remember the identity.
     if (!own && MirrorAccount.parse(principal).isPresent()) {
       revoke(principal, /* linkDeleted= */ true);
