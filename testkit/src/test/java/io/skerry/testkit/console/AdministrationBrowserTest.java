@@ -74,13 +74,13 @@ class AdministrationBrowserTest {
 
     try (Skerry bob = cluster.connect("bob")) {
       assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs"));
-      submit("Add grant", "Grant", "grantee", "everybody", "role", "READER");
+      submit("Add grant", "Grant", "grantee", "everybody", "role", "reader");
       await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
       submit("Remove everybody", "Remove");
       await()
           .untilAsserted(
               () -> assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs")));
-      submit("Add grant", "Grant", "grantee", "user:bob", "role", "READER");
+      submit("Add grant", "Grant", "grantee", "user:bob", "role", "reader");
       browser.awaitRow("User bob", "Reader");
       await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
     }

@@ -58,7 +58,7 @@ class ClusterBrowserTest {
       chartsShowTraffic(console.skerry().files());
       maintainNode();
       console.post("/api/nodes/add", newNode("admin", "alice")).expect(400);
-      console.post("/api/nodes/add", newNode("storage", "s1")).expect(400);
+      console.post("/api/nodes/add", newNode("storage", "s1")).expect(409);
       setRepairPaused(true);
       try (StorageServer _ = addNode(cluster, ports)) {
         browser.awaitText("s9 has joined");
