@@ -357,6 +357,11 @@ class RootCommandsTest {
         rows.get(0).policy());
     assertEquals(0755, rows.get(0).mode());
     assertEquals(before + 3, mapVersion());
+  }
+
+  @Test
+  void invalidNamespacesAreRejected() {
+    runOk(namespace("one"));
     assertRejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
     assertRejected(ErrorCode.INVALID_ARGUMENT, namespace("../x"));
     assertRejected(

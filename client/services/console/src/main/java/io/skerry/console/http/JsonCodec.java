@@ -7,10 +7,9 @@ import com.fasterxml.jackson.databind.EnumNamingStrategies;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.skerry.json.Json;
 import java.io.IOException;
 
-/// Reads request bodies into records, with the enum labels that [Json] writes. Input must have
+/// Reads request bodies into records, with the enum labels that responses use. Input must have
 /// exactly the record's fields, none of them null.
 final class JsonCodec {
   private static final ObjectMapper MAPPER =

@@ -67,7 +67,7 @@ public final class NamespaceCreate extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  @Spec private CommandSpec command;
+  @Spec private CommandSpec command = CommandSpec.create();
 
   /// Adds an option for each setting.
   static final class SettingOptions implements IModelTransformer {
