@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import java.util.Optional;
 ///   the mode bits alone apply
 /// @param defaults the default ACL that new entries of a directory inherit; empty if there is none
 public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> defaults) {
-  private static final String SUPERUSER = "admin";
 
   public FileAcls {
     access = List.copyOf(access);
@@ -30,7 +30,7 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
     if ((permissions & 2) != 0 && status.isHistory()) {
       return false;
     }
-    if (caller.role().equals(SUPERUSER)) {
+    if (caller.role().equals(Optional.of(Role.ADMIN))) {
       // Even a superuser needs at least one execute bit to execute a file.
       return (permissions & 1) == 0 || status.isDirectory() || (status.mode() & 0111) != 0;
     }
