@@ -140,17 +140,20 @@ final class InconsistencyReport {
                   + " the node's log, and restart clients with long-running writes"));
     }
     if (retained > 0) {
-      problems.add(
-          new HealthProblem(
-              ProblemCode.FOREIGN_CHUNKS,
-              Subject.storageNode(node),
-              "has %d unreferenced chunk(s) from another cluster incarnation".formatted(retained),
-              "the chunks are retained",
-              rows.isRestorePending()
-                  ? "verify the restored files, then run: skerry backup finalize-restore"
-                  : "if the chunks are not needed, drain the node and rejoin it with an empty data"
-                      + " directory"));
+      problems.add(foreignChunks(node, retained));
     }
+  }
+
+  private HealthProblem foreignChunks(String node, int retained) {
+    return new HealthProblem(
+        ProblemCode.FOREIGN_CHUNKS,
+        Subject.storageNode(node),
+        "has %d unreferenced chunk(s) from another cluster incarnation".formatted(retained),
+        "the chunks are retained",
+        rows.isRestorePending()
+            ? "verify the restored files, then run: skerry backup finalize-restore"
+            : "if the chunks are not needed, drain the node and rejoin it with an empty data"
+                + " directory");
   }
 
   private static List<Subject> subjects(List<Inconsistency> rows) {

@@ -119,14 +119,7 @@ final class QuorumLossRecovery implements AutoCloseable {
   private BackupScan prepareScan(KeyRing keys, long now) throws IOException, StartRefusedException {
     RecoveredReplica rootReplica = newest(0);
     Overlay root = new Overlay(rows(rootReplica));
-    ClusterIdentity cluster =
-        root.get(ClusterIdentity.singletonKey())
-            .orElseThrow(
-                () ->
-                    new StartRefusedException(
-                        RefusalCode.OFFLINE_COMMAND_FAILED,
-                        Subject.CLUSTER,
-                        "none of these servers has root group data"));
+    ClusterIdentity cluster = identity(root);
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
     if (!keys.canUnwrap(KeyRing.signing(macs).wrapped())) {
@@ -263,5 +256,15 @@ final class QuorumLossRecovery implements AutoCloseable {
       lock.close();
     }
     Directories.delete(scratch);
+  }
+
+  private static ClusterIdentity identity(Overlay root) throws StartRefusedException {
+    return root.get(ClusterIdentity.singletonKey())
+        .orElseThrow(
+            () ->
+                new StartRefusedException(
+                    RefusalCode.OFFLINE_COMMAND_FAILED,
+                    Subject.CLUSTER,
+                    "none of these servers has root group data"));
   }
 }

@@ -34,10 +34,12 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.TranscodeReply;
 import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
+import io.skerry.proto.rpc.WireMirrorRole;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -115,10 +117,10 @@ final class NamespaceAdministration {
     return reply.build();
   }
 
-  private Map<String, String> mirrorRoles(Namespace namespace) {
+  private Map<String, WireMirrorRole> mirrorRoles(Namespace namespace) {
     return resolver.groups().group(namespace.group()).stream()
         .flatMap(replica -> replica.readApplied(view -> view.mirrors(namespace.id())).stream())
-        .collect(Collectors.toMap(Mirror::name, link -> link.role().label()));
+        .collect(Collectors.toMap(Mirror::name, link -> WireEnum.MIRROR_ROLE.encode(link.role())));
   }
 
   private long readCounter(Counter.Kind kind, Namespace namespace) {

@@ -18,7 +18,7 @@ public final class SyncJobMessages {
             .setName(status.name())
             .setDevice(status.device())
             .setPath(status.path())
-            .setState(status.state().name())
+            .setState(WireEnum.SYNC_JOB_STATE.encode(status.state()))
             .setIntervalMillis(TimeUnit.MILLISECONDS.convert(status.interval()))
             .setPendingFiles(status.pendingFiles())
             .setPendingBytes(status.pendingBytes())
@@ -40,7 +40,7 @@ public final class SyncJobMessages {
         report.getName(),
         report.getDevice(),
         report.getPath(),
-        SyncJobStatus.State.valueOf(report.getState()),
+        WireEnum.SYNC_JOB_STATE.decode(report.getState()),
         report.hasSuccessAgeMillis()
             ? Optional.of(Duration.ofMillis(report.getSuccessAgeMillis()))
             : Optional.empty(),

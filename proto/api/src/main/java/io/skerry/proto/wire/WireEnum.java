@@ -6,6 +6,7 @@ import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.WireAdminState;
 import io.skerry.proto.rpc.WireHealthStatus;
 import io.skerry.proto.rpc.WireJob;
+import io.skerry.proto.rpc.WireMirrorRole;
 import io.skerry.proto.rpc.WireMovementKind;
 import io.skerry.proto.rpc.WireNodeState;
 import io.skerry.proto.rpc.WirePlacementState;
@@ -13,13 +14,16 @@ import io.skerry.proto.rpc.WireRevocation;
 import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.rpc.WireSnapshotSource;
 import io.skerry.proto.rpc.WireSubjectKind;
+import io.skerry.proto.rpc.WireSyncJobState;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.NodeState;
 import io.skerry.proto.types.PlacementState;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SnapshotSource;
+import io.skerry.proto.types.SyncJobStatus;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +52,12 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
 
   public static final WireEnum<SnapshotSource, WireSnapshotSource> SNAPSHOT_SOURCE =
       new WireEnum<>(SnapshotSource.class, WireSnapshotSource.class, "SNAPSHOT_SOURCE_");
+
+  public static final WireEnum<SyncJobStatus.State, WireSyncJobState> SYNC_JOB_STATE =
+      new WireEnum<>(SyncJobStatus.State.class, WireSyncJobState.class, "SYNC_JOB_STATE_");
+
+  public static final WireEnum<MirrorConfig.Role, WireMirrorRole> MIRROR_ROLE =
+      new WireEnum<>(MirrorConfig.Role.class, WireMirrorRole.class, "MIRROR_ROLE_");
 
   private final Class<V> valueType;
   private final Map<V, W> encoded;
@@ -82,8 +92,8 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "the server sent an unknown "
+                    "received an unknown "
                         + valueType.getSimpleName()
-                        + "; use the same version of Skerry as the cluster"));
+                        + "; use the same version of Skerry on clients and servers"));
   }
 }

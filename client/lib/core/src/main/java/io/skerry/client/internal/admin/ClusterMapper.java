@@ -28,7 +28,6 @@ import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.settings.NamespaceSettings;
-import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
@@ -157,9 +156,8 @@ final class ClusterMapper {
     namespace
         .getMirrorRolesMap()
         .forEach(
-            (link, label) ->
-                Labeled.parse(MirrorConfig.Role.class, label)
-                    .ifPresent(role -> roles.put(link, role)));
+            (link, wire) ->
+                WireEnum.MIRROR_ROLE.find(wire).ifPresent(role -> roles.put(link, role)));
     return Collections.unmodifiableMap(roles);
   }
 
