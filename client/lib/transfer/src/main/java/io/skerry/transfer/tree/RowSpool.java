@@ -35,7 +35,7 @@ public final class RowSpool implements AutoCloseable {
 
   /// Creates a spool that keeps the insertion order.
   public RowSpool(int memoryBytes) {
-    this(memoryBytes, (first, second) -> 0);
+    this(memoryBytes, Comparator.comparingInt(row -> 0));
   }
 
   /// Creates a spool that sorts its rows.
