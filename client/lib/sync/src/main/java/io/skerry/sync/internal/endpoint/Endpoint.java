@@ -1,6 +1,5 @@
 package io.skerry.sync.internal.endpoint;
 
-import io.skerry.sync.OfflineException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.function.Predicate;
 /// A tree that can be synchronized. Thread-safe. Paths are as in [TreePath], names are compared
 /// exactly, and symbolic links below the root are never followed, in any component.
 ///
-/// Any call may throw [OfflineException]. Other errors of a call with a path affect only that path;
+/// Any call may throw `OfflineException`. Other errors of a call with a path affect only that path;
 /// their messages are shown to the user.
 public interface Endpoint extends Closeable {
   /// Paths that may have changed. Hints only direct the scan; they are never replayed.
