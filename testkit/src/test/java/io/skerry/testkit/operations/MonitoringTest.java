@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.proto.health.HealthStatus;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class MonitoringTest {
   private static final List<String> METADATA = List.of("m1", "m2", "m3");
   private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");
-  private static final List<String> STATES = List.of("ok", "degraded", "failed");
+  private static final List<HealthStatus> STATES =
+      List.of(HealthStatus.OK, HealthStatus.DEGRADED, HealthStatus.FAILED);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final LocalCluster cluster;
