@@ -64,7 +64,7 @@ record SettingType<T>(
         .where(
             it -> !it.isNegative() && it.compareTo(MAX_DURATION) <= 0,
             "must be between zero and ten years")
-        .where(it -> it.equals(it.withNanos(0)), "must be a whole number of seconds");
+        .where(it -> it.toNanosPart() == 0, "must be a whole number of seconds");
   }
 
   /// One of the constants, written as its `toString()`.
