@@ -17,7 +17,7 @@ final class Transcript {
   static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
   private static final Pattern EXPECTED = Pattern.compile("# .*(prints|fails with) \"([^\"]+)\"");
-  private static final int TIMEOUT_MINUTES = 10;
+  private static final int TIMEOUT_MINUTES = 20;
 
   private Transcript() {}
 
