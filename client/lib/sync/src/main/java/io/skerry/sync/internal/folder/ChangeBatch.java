@@ -56,17 +56,17 @@ final class ChangeBatch {
   private static final Outcome.Applied DONE = new Outcome.Applied(Entry.ABSENT, Layout.EMPTY);
 
   private final FolderTree tree;
-  private final KeptFiles kept;
+  private final LocalTrash trash;
   private final FlushSet changed;
   private final FlushSet staged;
   private final List<Displacement> intents = new ArrayList<>();
   private final Set<Integer> completed = new HashSet<>();
   private final Set<Entry> displaced = new HashSet<>();
-  private KeptFiles.@Nullable Batch batch;
+  private LocalTrash.@Nullable Batch batch;
 
-  ChangeBatch(FolderTree tree, KeptFiles kept, FlushSet changed) {
+  ChangeBatch(FolderTree tree, LocalTrash trash, FlushSet changed) {
     this.tree = tree;
-    this.kept = kept;
+    this.trash = trash;
     this.changed = changed;
     this.staged = new FlushSet(tree.root());
   }
@@ -117,14 +117,14 @@ final class ChangeBatch {
       }
       staged.flush();
       if (!intents.isEmpty()) {
-        kept.announce(batch(), intents);
+        trash.announce(batch(), intents);
       }
       steps.forEach((slot, step) -> outcomes[slot] = execute(slot, paths.get(slot), step));
     } catch (IOException e) {
       steps.keySet().forEach(slot -> outcomes[slot] = failure(paths.get(slot), e));
     } finally {
       if (batch != null) {
-        kept.finish(batch, completed);
+        trash.finish(batch, completed);
       }
     }
     for (int slot : completed) {
@@ -173,9 +173,9 @@ final class ChangeBatch {
     }
   }
 
-  private KeptFiles.Batch batch() throws IOException {
+  private LocalTrash.Batch batch() throws IOException {
     if (batch == null) {
-      batch = kept.begin();
+      batch = trash.begin();
     }
     return batch;
   }
@@ -261,7 +261,7 @@ final class ChangeBatch {
     String name = TreePath.name(path);
     if (FileNames.mayBeAltered(name)
         && tree.root().status(STATE_DIRECTORY.toUpperCase(Locale.ROOT)).exists()) {
-      KeptFiles.Batch probe = kept.begin();
+      LocalTrash.Batch probe = trash.begin();
       try {
         probe.directory().create(name).close();
         if (!probe.directory().names().contains(name)) {
@@ -270,7 +270,7 @@ final class ChangeBatch {
       } catch (ErrnoException e) {
         throw creationFailure(path, e);
       } finally {
-        kept.finish(probe, Set.of());
+        trash.finish(probe, Set.of());
       }
     }
   }
@@ -285,7 +285,7 @@ final class ChangeBatch {
   }
 
   private <T> T modify(DiskCall<T> change, Descriptor... directories) throws IOException {
-    return kept.withSpace(() -> tree.modify(change, directories));
+    return trash.withSpace(() -> tree.modify(change, directories));
   }
 
   private Step prepareFile(Target target, Descriptor parent, Attributes attributes, Content content)
@@ -293,7 +293,7 @@ final class ChangeBatch {
     Descriptor directory = batch().directory();
     String name = target.stagedName();
     try {
-      Layout layout = kept.withSpace(() -> content.stage(directory, name));
+      Layout layout = trash.withSpace(() -> content.stage(directory, name));
       try (Descriptor file = directory.open(name)) {
         file.setMtime(attributes.mtime());
         // A file that its owner cannot read could be neither checked nor replaced later.
@@ -320,7 +320,7 @@ final class ChangeBatch {
     }
     Descriptor directory = batch().directory();
     try {
-      kept.withSpace(DiskCall.of(() -> directory.makeLink(target.stagedName(), text)));
+      trash.withSpace(DiskCall.of(() -> directory.makeLink(target.stagedName(), text)));
     } catch (ErrnoException e) {
       throw e.isUnsupported() || e.is(Libc.EPERM)
           ? new EntryException(target.path(), "this disk cannot store symbolic links", e)
@@ -358,8 +358,8 @@ final class ChangeBatch {
     return intent;
   }
 
-  /// Moves an entry into the batch. If an edit slips in after the check, [KeptFiles#finish] returns
-  /// it to the folder.
+  /// Moves an entry into the batch. If an edit slips in after the check, [LocalTrash#finish]
+  /// returns it to the folder.
   ///
   /// @return whether the replacement has taken its place in the same step
   private boolean displace(Target target, Descriptor parent, Displacement intent)
@@ -529,9 +529,9 @@ final class ChangeBatch {
     Entry expected = target.expected();
     Descriptor directory = batch().directory();
     try (FileSource source = FileSource.open(parent, target.name(), expected);
-        Descriptor copy = kept.withSpace(() -> directory.create(target.stagedName()))) {
+        Descriptor copy = trash.withSpace(() -> directory.create(target.stagedName()))) {
       for (long at = 0; at < expected.size(); at += Descriptor.BUFFER_BYTES) {
-        FileSink.writeSparse(kept, copy, at, source.file().read(at, Descriptor.BUFFER_BYTES));
+        FileSink.writeSparse(trash, copy, at, source.file().read(at, Descriptor.BUFFER_BYTES));
       }
       copy.truncate(expected.size());
       copy.setMtime(expected.attributes().mtime());

@@ -86,14 +86,14 @@ final class FileSink implements Sink {
     if (obsolete) {
       partial.log().sync(); // The old records must never appear under the new tag.
     }
-    writer.kept().withSpace(DiskCall.of(() -> partial.log().write(0, header.toBytes())));
+    writer.trash().withSpace(DiskCall.of(() -> partial.log().write(0, header.toBytes())));
   }
 
   /// Writes up to [Descriptor#BUFFER_BYTES] beyond the end of a file, unless they are all zero.
-  static void writeSparse(KeptFiles kept, Descriptor file, long at, byte[] bytes)
+  static void writeSparse(LocalTrash trash, Descriptor file, long at, byte[] bytes)
       throws IOException {
     if (!Arrays.equals(bytes, 0, bytes.length, ZEROS, 0, bytes.length)) {
-      kept.withSpace(DiskCall.of(() -> file.write(at, bytes)));
+      trash.withSpace(DiskCall.of(() -> file.write(at, bytes)));
     }
   }
 
@@ -113,7 +113,7 @@ final class FileSink implements Sink {
             count == bytes.length
                 ? bytes
                 : Arrays.copyOfRange(bytes, offset + done, offset + done + count);
-        writeSparse(writer.kept(), partial.data(), position, part);
+        writeSparse(writer.trash(), partial.data(), position, part);
         chunker.write(part);
         checksum.update(part);
         position += count;
@@ -151,9 +151,9 @@ final class FileSink implements Sink {
             .putInt((int) checksum.getValue())
             .array();
     if (partial.data().status().size() != position) {
-      writer.kept().withSpace(DiskCall.of(() -> partial.data().truncate(position)));
+      writer.trash().withSpace(DiskCall.of(() -> partial.data().truncate(position)));
     }
-    writer.kept().withSpace(DiskCall.of(() -> partial.log().write(logPosition, record)));
+    writer.trash().withSpace(DiskCall.of(() -> partial.log().write(logPosition, record)));
     logPosition += RECORD_BYTES;
     blockBytes = 0;
     checksum.reset();

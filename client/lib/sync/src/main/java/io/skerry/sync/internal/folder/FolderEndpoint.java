@@ -147,7 +147,7 @@ public final class FolderEndpoint implements Endpoint {
         if (!state.exists() || !state.isSameInode(writer.state().status())) {
           throw new IOException(stateDirectory() + ": was removed or replaced");
         }
-        writer.kept().recover();
+        writer.trash().recover();
       }
       return Long.toHexString(status.id());
     }
@@ -161,8 +161,8 @@ public final class FolderEndpoint implements Endpoint {
   @Override
   public Hints changes(String cursor) throws IOException {
     if (writer != null) {
-      writer.kept().recover();
-      writer.kept().maintain();
+      writer.trash().recover();
+      writer.trash().maintain();
       writer.partials().expire();
     }
     FolderWatcher current = watcher;
@@ -287,7 +287,7 @@ public final class FolderEndpoint implements Endpoint {
 
   @Override
   public void retain(String path, byte[] content) throws IOException {
-    writer().kept().retain(path, content);
+    writer().trash().retain(path, content);
   }
 
   private FolderTree tree(String path) throws StaleEntryException {

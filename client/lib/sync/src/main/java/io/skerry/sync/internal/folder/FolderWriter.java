@@ -20,7 +20,7 @@ record FolderWriter(
     FolderTree tree,
     Descriptor state,
     Descriptor lock,
-    KeptFiles kept,
+    LocalTrash trash,
     PartialFiles partials,
     FlushSet changed)
     implements AutoCloseable {
@@ -53,13 +53,13 @@ record FolderWriter(
             : new ErrnoException(lock.pathOf(""));
       }
       FlushSet changed = new FlushSet(top);
-      KeptFiles kept = new KeptFiles(tree, state, changed, device, notices);
-      kept.recover();
+      LocalTrash trash = new LocalTrash(tree, state, changed, device, notices);
+      trash.recover();
       if (!before.exists()) {
         state.sync();
         top.sync();
       }
-      return new FolderWriter(tree, state, lock, kept, new PartialFiles(state), changed);
+      return new FolderWriter(tree, state, lock, trash, new PartialFiles(state), changed);
     } catch (IOException | RuntimeException e) {
       if (lock != null) {
         lock.close();
@@ -84,7 +84,7 @@ record FolderWriter(
   }
 
   ChangeBatch newBatch() {
-    return new ChangeBatch(tree, kept, changed);
+    return new ChangeBatch(tree, trash, changed);
   }
 
   Sink create(String path, Entry expected, Attributes attributes, String tag) throws IOException {
@@ -93,7 +93,7 @@ record FolderWriter(
         ChangeBatch.checkAbsent(parent, TreePath.name(path));
       }
     }
-    PartialFiles.Partial partial = kept.withSpace(() -> partials.open(path));
+    PartialFiles.Partial partial = trash.withSpace(() -> partials.open(path));
     try {
       FileSink sink = new FileSink(this, path, expected, attributes, partial);
       sink.resume(tag);

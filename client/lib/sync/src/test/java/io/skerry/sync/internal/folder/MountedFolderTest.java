@@ -100,7 +100,7 @@ class MountedFolderTest {
   }
 
   @Test
-  void scenario9FullDiskEvictsKeptFilesAndNeverNamesAPartialFile() throws Exception {
+  void scenario9FullDiskEvictsLocalTrashAndNeverNamesAPartialFile() throws Exception {
     try (TestFolder folder = new TestFolder(mount(TMPFS))) {
       String large = "x".repeat(3 << 20);
       folder.apply("old", folder.write("old", large), new Operation.Delete());

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 /// Each batch of changes has a directory `staging/TIME_RANDOM`, in which new files are prepared and
 /// into which old files are moved. One rename to `kept/TIME_RANDOM_BYTES` completes the batch, so a
 /// directory that remains in `staging` needs recovery.
-final class KeptFiles {
+final class LocalTrash {
   static final String STAGING = "staging";
   static final String KEPT = "kept";
   private static final String MERGE = "-merge";
@@ -59,7 +59,7 @@ final class KeptFiles {
   private final NavigableMap<String, Long> sizes = new TreeMap<>();
   private long nextFullCheck = System.nanoTime();
 
-  KeptFiles(
+  LocalTrash(
       FolderTree tree, Descriptor state, FlushSet changed, String device, Consumer<String> notices)
       throws IOException {
     this.tree = tree;
