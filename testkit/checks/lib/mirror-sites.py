@@ -331,7 +331,7 @@ def fail_over(writer, at_b):
             time.sleep(1)
         service.kill()
         a.server.kill()
-        stated = recovery_time(b.mirror("failover", "one", "--yes"))
+        stated = recovery_time(b.mirror("failover", "one", "--yes")["details"])
     require(stated, "failover stated no recovery point")
     found, last = contents(at_b / writer.directory), writer.files
     matches = [index for index, (_, files) in enumerate(writer.ledger) if files == found]
