@@ -27,11 +27,6 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-cli</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.skerry</groupId>
       <artifactId>skerry-metadata-server</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -48,6 +43,12 @@
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-standalone</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- Last, because its exclusions would otherwise remove the servers' logging from the bill of materials. -->
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-cli</artifactId>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
