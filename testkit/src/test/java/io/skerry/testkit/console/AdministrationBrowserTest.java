@@ -17,6 +17,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
@@ -84,6 +85,7 @@ class AdministrationBrowserTest {
       browser.awaitRow("User bob", "Reader");
       await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
     }
+    removeGrantOfUserWithShare();
 
     browser.fill("directory", "/genomics/runs" + Keys.ENTER);
     submit("Set directory quota", "Save", "inodes", "50");
@@ -159,6 +161,7 @@ class AdministrationBrowserTest {
 
     browser.click("Join token for archivist");
     browser.click("Create token");
+    browser.awaitText("Other machines cannot join");
     String command = browser.find(".command code").getText();
     new CliRun(home).succeed(command.substring("skerry ".length()).split(" ", -1));
     browser.click("Close");
@@ -250,6 +253,15 @@ class AdministrationBrowserTest {
     browser.click(action);
     browser.find("main"); // out of scope while a dialog is open
     browser.driver().executeScript("document.querySelector('.toast button')?.click()");
+  }
+
+  private void removeGrantOfUserWithShare() throws IOException {
+    files.shares().add("/genomics/runs", "user:bob", NamespaceRole.WRITER, _ -> {});
+    browser.click("Remove user:bob");
+    browser.click("Remove");
+    browser.awaitText("User bob has a writer share of /genomics/runs.");
+    browser.inspect("remaining-access");
+    browser.click("Close");
   }
 
   private Optional<NamespaceStatus> namespace(String name) throws IOException {

@@ -314,6 +314,25 @@ class P5SharingTest {
   }
 
   @Test
+  void removingARoleNamesTheAccessThatRemainsThroughGroups() throws IOException {
+    String user = "user:" + namespace;
+    String group = "group:" + namespace + "-staff";
+    administrator.cluster().invite(namespace, List.of(namespace + "-staff"), Duration.ofMinutes(1));
+    cli.succeed("namespace", "grant", namespace, group, "reader");
+    alice.shares().add(team, group, WRITER, _ -> {});
+
+    assertEquals(
+        List.of(
+            "skerry: %s still has the role reader because it is granted to %s"
+                .formatted(user, group),
+            "skerry: %s keeps the share of %s with %s; see: skerry share remove --help"
+                .formatted(user, team, group)),
+        cli.run(List.of("namespace", "grant", namespace, user, "none")).errorLines());
+    assertEquals("", cli.run(List.of("namespace", "grant", namespace, user, "writer")).err());
+    assertEquals("", cli.run(List.of("namespace", "grant", namespace, "user:bob", "none")).err());
+  }
+
+  @Test
   void sharingPassesOnOnlyWhatTheGrantorHas() throws IOException {
     cli.succeed("namespace", "grant", namespace, "user:bob", "writer");
     alice.createDirectory(root + "/public", 0777);

@@ -2,18 +2,25 @@ package io.skerry.client;
 
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /// Changes who can access a directory or a namespace, and reports the access that exists by other
 /// means, which the user may not expect. Thread-safe.
 public final class AccessChanges {
   private static final String EVERYBODY = "everybody";
+  private static final String USER = "user:";
+  private static final String GROUP = "group:";
   private static final int OTHERS_SEARCH = 01;
 
   private final FileSystem files;
@@ -40,13 +47,15 @@ public final class AccessChanges {
 
   /// The result of setting a role.
   ///
-  /// @param roleOfEverybody the role of `everybody`, if it exceeds the one that was set
-  /// @param remaining the grantee's shares that exceed the role that was set
+  /// @param higherRoles the roles of `everybody` and of the grantee's groups that exceed the one
+  ///   that was set, by grantee
+  /// @param remaining the shares that include the grantee and exceed the role that was set
   public record GrantResult(
       NamespaceStatus namespace,
-      Optional<NamespaceRole> roleOfEverybody,
+      Map<String, NamespaceRole> higherRoles,
       List<ShareStatus> remaining) {
     public GrantResult {
+      higherRoles = Collections.unmodifiableMap(new TreeMap<>(higherRoles));
       remaining = List.copyOf(remaining);
     }
   }
@@ -85,14 +94,12 @@ public final class AccessChanges {
       return Optional.empty();
     }
     ShareUpdate update = files.shares().remove(share.get(), progress);
-    List<ShareStatus> remaining = new ArrayList<>();
-    for (ShareStatus other : all) {
-      if (!other.equals(share.get())
-          && other.role() != NamespaceRole.NONE
-          && includes(other.grantee(), grantee)) {
-        remaining.add(other);
-      }
-    }
+    Set<String> matching = granteesThatInclude(grantee);
+    List<ShareStatus> remaining =
+        all.stream()
+            .filter(it -> !it.equals(share.get()) && it.role() != NamespaceRole.NONE)
+            .filter(it -> matching.contains(it.grantee()))
+            .toList();
     return Optional.of(new ShareResult(path, update, isOpenToEverybody(path), remaining));
   }
 
@@ -100,11 +107,15 @@ public final class AccessChanges {
   public GrantResult grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException {
     NamespaceStatus changed = cluster.grantRole(namespace, grantee, role);
+    Set<String> matching = granteesThatInclude(grantee);
+    Map<String, NamespaceRole> higher = new TreeMap<>(changed.roles());
+    higher.keySet().retainAll(matching);
+    higher.values().removeIf(role::includes);
     return new GrantResult(
         changed,
-        Optional.of(roleOfEverybody(changed)).filter(it -> !role.includes(it)),
+        higher,
         files.shares().list("/" + namespace).stream()
-            .filter(it -> it.grantee().equals(grantee) && !role.includes(it.role()))
+            .filter(it -> matching.contains(it.grantee()) && !role.includes(it.role()))
             .toList());
   }
 
@@ -120,24 +131,24 @@ public final class AccessChanges {
     }
   }
 
-  private boolean includes(String grantee, String other) throws SkerryException {
-    return grantee.equals(other)
-        || (grantee.startsWith("group:")
-            && cluster.users().stream()
-                .anyMatch(
-                    it ->
-                        other.equals("user:" + it.name())
-                            && it.isMemberOf(grantee.substring("group:".length()))));
-  }
-
-  private static NamespaceRole roleOfEverybody(NamespaceStatus namespace) {
-    return namespace.roles().getOrDefault(EVERYBODY, NamespaceRole.NONE);
+  /// Returns the grantee itself, `everybody` and, for a user, the user's groups.
+  private Set<String> granteesThatInclude(String grantee) throws SkerryException {
+    Set<String> grantees = new HashSet<>(List.of(grantee, EVERYBODY));
+    if (grantee.startsWith(USER)) {
+      Optional<UserAccount> user = cluster.findUser(grantee.substring(USER.length()));
+      if (user.isPresent()) {
+        grantees.add(GROUP + user.get().group());
+        user.get().groups().forEach(it -> grantees.add(GROUP + it));
+      }
+    }
+    return grantees;
   }
 
   /// Descends from the root, so that it never looks into a directory that is closed to others.
   private boolean isOpenToEverybody(String directory) throws SkerryException {
     List<String> names = List.of(directory.substring(1).split("/", -1));
-    if (roleOfEverybody(cluster.namespace(names.get(0))) == NamespaceRole.NONE) {
+    Map<String, NamespaceRole> roles = cluster.namespace(names.get(0)).roles();
+    if (roles.getOrDefault(EVERYBODY, NamespaceRole.NONE) == NamespaceRole.NONE) {
       return false;
     }
     for (int depth = 1; depth <= names.size(); depth++) {

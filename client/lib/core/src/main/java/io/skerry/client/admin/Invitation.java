@@ -68,8 +68,8 @@ public record Invitation(
     return new Invitation(user, existing.isEmpty(), added, created, token, expires);
   }
 
-  /// Returns whether the token names only loopback addresses, so that no other machine can join.
-  public boolean isLoopbackOnly() {
+  /// Returns whether a join token names only loopback addresses, which no other machine can use.
+  public static boolean isLoopbackOnly(String token) {
     return JoinToken.parse(token).servers().stream().allMatch(Invitation::isLoopback);
   }
 

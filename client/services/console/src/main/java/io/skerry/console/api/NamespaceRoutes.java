@@ -1,5 +1,6 @@
 package io.skerry.console.api;
 
+import io.skerry.client.AccessChanges;
 import io.skerry.client.FileSystem;
 import io.skerry.client.HistoryLoss;
 import io.skerry.client.LinkPolicy;
@@ -47,10 +48,12 @@ public final class NamespaceRoutes {
 
   private final ClusterAdmin cluster;
   private final FileSystem files;
+  private final AccessChanges access;
 
   public NamespaceRoutes(Skerry skerry) {
     cluster = skerry.cluster();
     files = skerry.files();
+    access = new AccessChanges(skerry);
   }
 
   /// Adds the endpoints.
@@ -62,7 +65,7 @@ public final class NamespaceRoutes {
     routes.action("/api/namespaces/create", call -> create(call.json(Creation.class)));
     routes.post("/api/namespaces/losses", call -> losses(call.json(Update.class)));
     routes.action("/api/namespaces/update", call -> update(call.json(Update.class)));
-    routes.action("/api/namespaces/grant", call -> grant(call.json(Grant.class)));
+    routes.post("/api/namespaces/grant", call -> grant(call.json(Grant.class)));
     routes.action("/api/namespaces/delete", call -> delete(call.json(Deletion.class)));
     routes.get("/api/quota", call -> quota(call.query("path")));
     routes.action("/api/quota", call -> setQuota(call.json(Limits.class)));
@@ -115,8 +118,8 @@ public final class NamespaceRoutes {
     cluster.updateNamespace(request.name(), NamespaceSettings.parse(request.settings()));
   }
 
-  private void grant(Grant request) throws IOException {
-    cluster.grantRole(request.name(), request.grantee(), request.role());
+  private AccessChanges.GrantResult grant(Grant request) throws IOException {
+    return access.grantRole(request.name(), request.grantee(), request.role());
   }
 
   private void delete(Deletion request) throws IOException {

@@ -2,6 +2,7 @@ package io.skerry.console.api;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.Invitation;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.console.http.ApiException;
@@ -10,7 +11,6 @@ import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /// The API of the Users and groups page.
 public final class UserRoutes {
@@ -26,7 +26,9 @@ public final class UserRoutes {
 
   record Membership(String name, List<String> groups) {}
 
-  record Invitation(String name, String role) {}
+  record NewToken(String name, String role) {}
+
+  record Token(String token, boolean loopbackOnly) {}
 
   record GroupDeletion(String name, boolean removeMembers) {}
 
@@ -41,7 +43,7 @@ public final class UserRoutes {
     routes.get("/api/accounts", _ -> new Accounts(cluster.users(), cluster.groups()));
     routes.action("/api/users/create", call -> createUser(call.json(NewUser.class)));
     routes.action("/api/users/groups", call -> setGroups(call.json(Membership.class)));
-    routes.post("/api/users/token", call -> Map.of("token", token(call.json(Invitation.class))));
+    routes.post("/api/users/token", call -> token(call.json(NewToken.class)));
     routes.action("/api/users/revoke", call -> cluster.revokeUser(call.json(Named.class).name()));
     routes.action("/api/users/delete", call -> cluster.deleteUser(call.json(Named.class).name()));
     routes.action("/api/groups/create", call -> createGroup(call.json(NewGroup.class)));
@@ -56,11 +58,12 @@ public final class UserRoutes {
     cluster.setUserGroups(request.name(), request.groups());
   }
 
-  private String token(Invitation request) throws IOException {
+  private Token token(NewToken request) throws IOException {
     Role role =
         Role.parse(request.role())
             .orElseThrow(() -> ApiException.badRequest("Unknown role: " + request.role()));
-    return cluster.createJoinToken(role, request.name(), "", "", JOIN_TOKEN_TTL);
+    String token = cluster.createJoinToken(role, request.name(), "", "", JOIN_TOKEN_TTL);
+    return new Token(token, Invitation.isLoopbackOnly(token));
   }
 
   private void createGroup(NewGroup group) throws IOException {

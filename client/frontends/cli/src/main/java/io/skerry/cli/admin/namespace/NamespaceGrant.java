@@ -67,17 +67,17 @@ public final class NamespaceGrant extends Subcommand {
     NamespaceStatus changed = result.namespace();
     String line = "/" + changed.name() + ": " + formatRoles(changed);
     printLine(json ? Json.text(changed) : line);
-    if (result.roleOfEverybody().isPresent()) {
+    for (var grant : result.higherRoles().entrySet()) {
       terminal()
           .error(
-              "%s still has the role %s because it is granted to everybody"
-                  .formatted(grantee, result.roleOfEverybody().get()));
+              "%s still has the role %s because it is granted to %s"
+                  .formatted(grantee, grant.getValue(), grant.getKey()));
     }
     for (ShareStatus share : result.remaining()) {
       terminal()
           .error(
-              "%s keeps the share of %s; see: skerry share remove --help"
-                  .formatted(grantee, share.path().orElse("a deleted directory")));
+              "%s keeps the share of %s with %s; see: skerry share remove --help"
+                  .formatted(grantee, share.path().orElse("a deleted directory"), share.grantee()));
     }
   }
 

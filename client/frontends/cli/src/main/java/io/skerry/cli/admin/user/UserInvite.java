@@ -75,7 +75,7 @@ public final class UserInvite extends Subcommand {
     if (!invitation.newUser()) {
       terminal().note("user " + name + " already exists; inviting another device");
     }
-    if (invitation.isLoopbackOnly()) {
+    if (Invitation.isLoopbackOnly(invitation.token())) {
       terminal()
           .error(
               "warning: the server listens only on loopback, so other machines cannot join; see"

@@ -5,7 +5,9 @@ import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
 import { href } from '../lib/router.js';
 import { changeAndReload } from '../ui/change.js';
-import { Async, Badge, Button, Card, CommandLine, Empty, PageHeader, Table, Tabs, Time } from '../ui/components.js';
+import {
+  Async, Badge, Button, Card, CommandLine, Empty, Notice, PageHeader, Table, Tabs, Time,
+} from '../ui/components.js';
 import { confirm, Dialog, Field, FormDialog, openDialog } from '../ui/dialogs.js';
 
 const TABS = [
@@ -53,11 +55,16 @@ function editGroups({ name, groups }, change) {
 
 function createToken({ name }) {
   async function submit({ role }) {
-    const { token } = await post('/api/users/token', { name, role });
+    const { token, loopbackOnly } = await post('/api/users/token', { name, role });
     const dialog = html`
       <${Dialog} title="Join command for ${name}">
         <p>Send this command over a private channel. It works once, within an hour, and is not shown again.</p>
         <${CommandLine} text="skerry join ${token}" />
+        ${loopbackOnly && html`
+          <${Notice} tone="warn" title="Other machines cannot join">
+            The server listens only on loopback.
+            See <code>--host</code> in <code>skerry server standalone --help</code>.
+          <//>`}
       <//>`;
     return { dialog };
   }

@@ -1,9 +1,10 @@
 import { post } from '../lib/api.js';
 import { toast } from './dialogs.js';
 
-/** Returns a function that posts a change, announces its success and reloads the queries. */
+/** Returns a function that posts a change, announces its success, reloads the queries and returns the response. */
 export const changeAndReload = (...queries) => async (path, body, message) => {
-  await post(path, body);
+  const result = await post(path, body);
   toast(message);
   queries.forEach((query) => query.reload());
+  return result;
 };

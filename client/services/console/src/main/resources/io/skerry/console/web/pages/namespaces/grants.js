@@ -1,8 +1,8 @@
 import { capitalize } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
-import { Async, Badge, Button, Card, Empty, Table } from '../../ui/components.js';
-import { confirm, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
+import { Async, Badge, Button, Card, Empty, Notice, Table } from '../../ui/components.js';
+import { confirm, Dialog, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 
 const ROLES = [
   ['reader', 'Reader: list and read'],
@@ -22,8 +22,24 @@ function GranteeField() {
     <//>`;
 }
 
+/** Returns a dialog that lists the access beyond the role that was just set, if there is any. */
+function remainingAccess(grantee, { higherRoles, remaining }) {
+  const reasons = [
+    ...Object.entries(higherRoles).map(([other, role]) => `${title(other)} has the role ${role}.`),
+    ...remaining.map((it) => `${title(it.grantee)} has a ${it.role} share of ${it.path ?? 'a deleted directory'}.`),
+  ];
+  return reasons.length > 0 && html`
+    <${Dialog} title="${title(grantee)} still has more access">
+      ${reasons.map((reason) => html`<${Notice} tone="warn">${reason}<//>`)}
+      ${remaining.length > 0 && html`<p>To end a share, use <code>skerry share remove</code>.</p>`}
+    <//>`;
+}
+
 export function Grants({ namespace: { name, roles }, change }) {
-  const grant = (fields) => change('/api/namespaces/grant', { name, ...fields }, `Updated the grants of /${name}`);
+  async function grant(fields) {
+    const result = await change('/api/namespaces/grant', { name, ...fields }, `Updated the grants of /${name}`);
+    return { dialog: remainingAccess(fields.grantee, result) };
+  }
   const edit = (grantee) => openDialog(html`
     <${FormDialog} title=${grantee ? `${title(grantee)} in /${name}` : `Grant access to /${name}`} action="Grant"
       onSubmit=${(fields) => grant({ grantee, ...fields })}>
