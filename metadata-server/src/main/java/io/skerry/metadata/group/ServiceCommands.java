@@ -28,7 +28,9 @@ public final class ServiceCommands {
       case Outcome.Done done -> done;
       case Outcome.Rejected rejected ->
           throw new IllegalStateException(
-              command.getClass().getSimpleName() + " was rejected: " + rejected.message());
+              command.getClass().getSimpleName()
+                  + " was rejected: "
+                  + rejected.code().reasonOrText(rejected.message()));
     };
   }
 }

@@ -57,9 +57,7 @@ final class FeedAccessFilter {
     if (!canTraverse(directory) && !(root.equals(InodeId.ROOT) && caller.grants().hasShares())) {
       // The caller chooses the ID, so the error must not describe the inode.
       throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.PERMISSION_DENIED.explain(
-              "watching requires search permission on the whole path"));
+          ErrorCode.PERMISSION_DENIED, "watching requires search permission on the whole path");
     }
     return true;
   }

@@ -103,7 +103,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
       }
     }
     if (!rootExists && builder.events.isEmpty() && last == bounds.last()) {
-      throw new RejectedException(ErrorCode.STALE, "The watched file or directory was deleted");
+      throw new RejectedException(ErrorCode.STALE, "the watched file or directory was deleted");
     }
     return new Page(
         List.copyOf(builder.events),

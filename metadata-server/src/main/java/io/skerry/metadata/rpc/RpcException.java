@@ -52,7 +52,7 @@ public final class RpcException extends RuntimeException {
   }
 
   public static RpcException namespaceDeleted() {
-    return stale("The namespace was deleted");
+    return stale("the namespace was deleted");
   }
 
   public static RpcException bootstrapping() {

@@ -12,14 +12,14 @@ public final class RejectedException extends Exception {
 
   private final ErrorCode code;
 
-  /// @param message a human-readable reason
+  /// @param message the reason, without the standard text of the code, which clients add
   public RejectedException(ErrorCode code, String message) {
     super(message, null, false, false);
     this.code = code;
   }
 
   public RejectedException(ErrorCode code) {
-    this(code, code.text());
+    this(code, "");
   }
 
   public static RejectedException invalid(String message) {
@@ -42,8 +42,7 @@ public final class RejectedException extends Exception {
   public static RejectedException stale(InodeId id) {
     return id.isLive()
         ? new RejectedException(ErrorCode.STALE)
-        : new RejectedException(
-            ErrorCode.STALE, ErrorCode.STALE.explain("the snapshot or file version was deleted"));
+        : new RejectedException(ErrorCode.STALE, "the snapshot or file version was deleted");
   }
 
   /// Returns the error for a change that the role of a mirror link forbids.
@@ -61,14 +60,14 @@ public final class RejectedException extends Exception {
           default ->
               "the namespace is the replica of mirror %s; write to %s".formatted(link.name(), peer);
         };
-    return new RejectedException(ErrorCode.READ_ONLY, ErrorCode.READ_ONLY.explain(reason));
+    return new RejectedException(ErrorCode.READ_ONLY, reason);
   }
 
   public ErrorCode code() {
     return code;
   }
 
-  /// Returns the message, never null.
+  /// Returns the reason, which is empty if the code says everything.
   public String text() {
     return String.valueOf(getMessage());
   }

@@ -48,8 +48,7 @@ final class MessageTextTest {
           "runtime/ResourceExhaustion.java",
               "the JDK and Netty report EMFILE and EAGAIN only as text",
           "server/DiskSpaceThresholds.java", "the JDK and RocksDB report ENOSPC as text",
-          "store/ChunkDatabase.java", "RocksDB omits the subcode of some ENOSPC errors",
-          "types/ErrorCode.java", "recognizes its own framing of a reason, whatever the wording");
+          "store/ChunkDatabase.java", "RocksDB omits the subcode of some ENOSPC errors");
 
   @Test
   void onlyTheListedFilesInspectMessages() throws IOException {

@@ -213,6 +213,9 @@ class P5AccessTokenTest {
         assertDenied(() -> files.setMode("/demo/for-readers", 0777));
         assertDenied(() -> files.stat("/scoped/d"));
         assertDenied(() -> files.list("/scoped"));
+        assertEquals(
+            "/scoped/d: Permission denied: the access token is restricted to namespace \"demo\"",
+            assertThrows(SkerryException.class, () -> files.stat("/scoped/d")).getMessage());
         assertDenied(() -> files.snapshots().create("demo", "new"));
         assertDenied(() -> files.snapshots().list("scoped"));
       }

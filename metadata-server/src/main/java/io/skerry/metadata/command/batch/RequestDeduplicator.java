@@ -33,7 +33,7 @@ record RequestDeduplicator(
     if (session.isEmpty()) {
       return key.fencingToken() != 0
           ? Optional.of(lockLost())
-          : rejected(ErrorCode.SESSION_LOST, ErrorCode.SESSION_LOST.text());
+          : rejected(ErrorCode.SESSION_LOST, "");
     }
     Optional<OutcomeRecord> first = batch.get(OutcomeRecord.key(key.session(), key.number()));
     if (first.isPresent()) {
@@ -41,7 +41,7 @@ record RequestDeduplicator(
     }
     long previousBound = session.get().acknowledgedBelow();
     if (key.number() < previousBound || key.number() < 1) {
-      return rejected(ErrorCode.DUPLICATE, ErrorCode.DUPLICATE.text());
+      return rejected(ErrorCode.DUPLICATE, "");
     }
     long acknowledgedBelow =
         Math.max(previousBound, Math.min(key.acknowledgedBelow(), key.number()));

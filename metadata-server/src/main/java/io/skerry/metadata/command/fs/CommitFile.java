@@ -127,7 +127,7 @@ public record CommitFile(
     if (!isWriter(state, caller, session, file)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "The session has not opened the file for writing, or the file's owner has changed since");
+          "the session has not opened the file for writing, or the file's owner has changed since");
     }
   }
 

@@ -35,8 +35,7 @@ public record PurgeVersions(Caller caller, FileTarget target) implements ClientC
     if (purged.removed() == 0 && purged.denied() > 0) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          ErrorCode.PERMISSION_DENIED.explain(
-              "purging versions requires permission to delete the file from its directory"));
+          "purging versions requires permission to delete the file from its directory");
     }
     return Outcome.done(purged.removed());
   }

@@ -60,7 +60,7 @@ public record RestoreTrash(
     if (!new TrashSuccessors(state, caller).allowTree(row, inode)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "Trash entry "
+          "trash entry "
               + number
               + " was replaced by files that you may not read;"
               + " ask their owner or an administrator to restore it");

@@ -47,7 +47,7 @@ public record SetAcl(
     List<Acl.Entry> acl = entries.isEmpty() ? List.of() : AclRules.validate(entries);
     if (isDefault && !inode.isDirectory() && !acl.isEmpty()) {
       throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED, "Only directories can have a default ACL");
+          ErrorCode.PERMISSION_DENIED, "only directories can have a default ACL");
     }
     Permissions.requireOwner(caller, inode);
     Acls acls = new Acls(state, inode.namespace());

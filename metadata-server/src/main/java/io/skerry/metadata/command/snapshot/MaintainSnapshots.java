@@ -87,7 +87,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
       SnapshotRules.requireCapacity(state, row, replaced);
       return Optional.empty();
     } catch (RejectedException e) {
-      return Optional.of(e.text());
+      return Optional.of(e.code().reasonOrText(e.text()));
     }
   }
 

@@ -46,7 +46,7 @@ public record PublishStagedFile(
     Inode file = staged.resolve(state);
     PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.IS_A_DIRECTORY);
     if (!slot.directory().id().equals(staged.destination().directory())) {
-      throw new RejectedException(ErrorCode.STALE, "The directory was replaced during the upload");
+      throw new RejectedException(ErrorCode.STALE, "the directory was replaced during the upload");
     }
     if (!replace && slot.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);

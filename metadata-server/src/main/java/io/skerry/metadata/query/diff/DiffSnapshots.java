@@ -59,7 +59,7 @@ public record DiffSnapshots(
     ChangedInodes changed = new ChangedInodes(state, older);
     DiffCursor start = changed.start(newer);
     if (cursor.isPresent() && !cursor.get().range().hasSameSnapshots(start.range())) {
-      throw new RejectedException(ErrorCode.STALE, "A snapshot was replaced during the comparison");
+      throw new RejectedException(ErrorCode.STALE, "a snapshot was replaced during the comparison");
     }
     TreeState before = new TreeState(state, caller, namespace, Optional.of(older));
     TreeState after = new TreeState(state, caller, namespace, newer);

@@ -85,7 +85,7 @@ final class MetadataReads {
       }
     }
     if (reply.getAbsent() && !reply.hasDelegation()) {
-      throw RpcException.notFound(ErrorCode.NOT_FOUND.text());
+      throw RpcException.notFound("");
     }
     return reply;
   }

@@ -91,7 +91,7 @@ public final class TrashHandlers implements BindableService {
   private void restoreTrash(RestoreTrashRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getTarget());
     if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
-      throw new RpcException(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
+      throw new RpcException(ErrorCode.CROSS_NAMESPACE, "");
     }
     Optional<FileTarget> target =
         Optional.of(resolved.target()).filter(destination -> !destination.names().isEmpty());

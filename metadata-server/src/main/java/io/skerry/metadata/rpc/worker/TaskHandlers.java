@@ -231,7 +231,9 @@ public final class TaskHandlers implements BindableService {
         }
       } catch (RpcException e) {
         reencryption.recordFailure(
-            context.replica(), range.extents().getFirst(), String.valueOf(e.getMessage()));
+            context.replica(),
+            range.extents().getFirst(),
+            e.code().reasonOrText(String.valueOf(e.getMessage())));
       }
     }
     return reply.build();

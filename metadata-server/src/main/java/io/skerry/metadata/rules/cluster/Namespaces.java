@@ -31,7 +31,7 @@ public final class Namespaces {
   /// Fails with STALE if the namespace was deleted, even if its rows are not purged yet.
   public static void requireNotDeleted(StateReader state, int id) throws RejectedException {
     if (isDeleted(state, id)) {
-      throw new RejectedException(ErrorCode.STALE, "The namespace was deleted");
+      throw new RejectedException(ErrorCode.STALE, "the namespace was deleted");
     }
   }
 

@@ -218,9 +218,7 @@ public record TreeDeleteCheck(
       String description =
           names.isEmpty() ? "the directory" : "subdirectory " + String.join("/", names);
       throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.PERMISSION_DENIED.explain(
-              "%s %s; nothing was removed".formatted(description, reason)));
+          ErrorCode.PERMISSION_DENIED, "%s %s; nothing was removed".formatted(description, reason));
     }
 
     private Optional<Inode> inode(InodeId id) {

@@ -61,9 +61,8 @@ final class LinkWalk {
       if (!reached.containsAll(boundaries)) {
         throw new RejectedException(
             ErrorCode.PERMISSION_DENIED,
-            ErrorCode.PERMISSION_DENIED.explain(
-                "another user's symbolic link leads out of a shared directory; name"
-                    + " its target directly if you trust it"));
+            "another user's symbolic link leads out of a shared directory; name"
+                + " its target directly if you trust it");
       }
     }
     return result;

@@ -297,7 +297,7 @@ public final class PathWalk {
   }
 
   private static RejectedException stale(String reason) {
-    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.explain(reason));
+    return new RejectedException(ErrorCode.STALE, reason);
   }
 
   private WalkResult walkComponents(FileTarget target, boolean followLast)
@@ -471,7 +471,7 @@ public final class PathWalk {
     if (!start.isDirectory()) {
       if (!Permissions.isOwnerOrSuperuser(caller, start)) {
         throw new RejectedException(
-            ErrorCode.PERMISSION_DENIED, "Only the owner may access a file by its inode ID");
+            ErrorCode.PERMISSION_DENIED, "only the owner may access a file by its inode ID");
       }
       if (caller.isMirror() && start.id().isLive() && !hasReachableLink(start)) {
         throw RejectedException.stale(start.id()); // it could otherwise overwrite the trash

@@ -26,8 +26,7 @@ public final class Denials {
   private record Cause(String reason, String command) {}
 
   static RejectedException denied(String explanation) {
-    return new RejectedException(
-        ErrorCode.PERMISSION_DENIED, ErrorCode.PERMISSION_DENIED.explain(explanation));
+    return new RejectedException(ErrorCode.PERMISSION_DENIED, explanation);
   }
 
   /// Explains why the caller lacks the permissions in `bits` on an inode.

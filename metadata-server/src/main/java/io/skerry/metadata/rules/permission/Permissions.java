@@ -134,9 +134,8 @@ public final class Permissions {
   public static void requireOwner(Caller caller, Inode inode) throws RejectedException {
     if (!isOwnerOrSuperuser(caller, inode)) {
       throw notPermitted(
-          "%s: only the owner, %s, or an administrator may change this"
-              .formatted(
-                  ErrorCode.NOT_PERMITTED.text(), caller.names().user(inode.ownership().uid())));
+          "only the owner, %s, or an administrator may change this"
+              .formatted(caller.names().user(inode.ownership().uid())));
     }
   }
 

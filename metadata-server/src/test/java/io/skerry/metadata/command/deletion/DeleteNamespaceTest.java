@@ -110,7 +110,7 @@ class DeleteNamespaceTest {
     assertEquals(rows, fixture.store().rows());
     RequestKey request = new RequestKey(session, 1, 1).inNamespace(NAMESPACE, 0);
     assertEquals(
-        Outcome.rejected(ErrorCode.STALE, "The namespace was deleted"),
+        Outcome.rejected(ErrorCode.STALE, "the namespace was deleted"),
         fixture.submit(
             new Submission(
                 ALICE, Optional.of(request), MetadataFixture.fileChange(_ -> Outcome.done()))));

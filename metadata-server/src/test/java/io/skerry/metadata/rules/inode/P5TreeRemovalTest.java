@@ -77,7 +77,7 @@ class P5TreeRemovalTest {
     assertEquals(
         Outcome.rejected(
             ErrorCode.PERMISSION_DENIED,
-            "Permission denied: subdirectory box/private cannot be emptied; nothing was removed"),
+            "subdirectory box/private cannot be emptied; nothing was removed"),
         fixture.run(removal(Optional.empty())));
     assertTrue(fixture.exists("t/box/private/f"));
     fixture.runOk(new DeleteTree(fixture.tick(), ADMIN, at("t")));

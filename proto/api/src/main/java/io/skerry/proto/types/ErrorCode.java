@@ -140,16 +140,9 @@ public enum ErrorCode {
     return text;
   }
 
-  /// Returns the standard text followed by a reason. Clients show such a message in full, even for
-  /// a code whose other messages they replace with [#text].
-  public String explain(String reason) {
-    return text + ": " + reason;
-  }
-
-  /// Returns whether a message is one that needs no standard text added: that text itself, or the
-  /// result of [#explain].
-  public boolean isCompleteMessage(String message) {
-    return message.equals(text) || message.startsWith(explain(""));
+  /// Returns the reason, or [#text] if it is empty.
+  public String reasonOrText(String reason) {
+    return reason.isEmpty() ? text : reason;
   }
 
   /// Returns the code with this wire number, or [#INTERNAL] if this version does not know it.

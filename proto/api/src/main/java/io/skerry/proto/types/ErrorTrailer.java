@@ -51,7 +51,8 @@ public final class ErrorTrailer {
   private static StatusRuntimeException of(
       ErrorCode code, String message, ErrorDetail.Builder builder) {
     return exception(
-        Status.fromCode(code.status()).withDescription(abbreviate(message, MAX_DESCRIPTION)),
+        Status.fromCode(code.status())
+            .withDescription(abbreviate(code.reasonOrText(message), MAX_DESCRIPTION)),
         builder.setCode(code.number()).setMessage(abbreviate(message, MAX_MESSAGE)).build());
   }
 
@@ -115,8 +116,7 @@ public final class ErrorTrailer {
   public static String reason(Throwable failure) {
     Optional<ErrorDetail> detail = detail(failure);
     if (detail.isPresent()) {
-      String message = detail.get().getMessage();
-      return message.isEmpty() ? ErrorCode.ofNumber(detail.get().getCode()).text() : message;
+      return ErrorCode.ofNumber(detail.get().getCode()).reasonOrText(detail.get().getMessage());
     }
     if (isUnknownCa(failure)) {
       return "the server's CA is unknown; if this is the right cluster, its CA was rotated:"

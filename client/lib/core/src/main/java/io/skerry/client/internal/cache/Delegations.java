@@ -89,7 +89,7 @@ public final class Delegations implements AutoCloseable {
     }
     R response = cached.isPresent() ? (R) cached.get() : query(scope, principal, kind, request);
     if (kind.absent().test(response)) {
-      throw new CallFailedException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text(), false);
+      throw new CallFailedException(ErrorCode.NOT_FOUND, "", false);
     }
     return response;
   }

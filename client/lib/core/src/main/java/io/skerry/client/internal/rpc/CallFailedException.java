@@ -2,34 +2,11 @@ package io.skerry.client.internal.rpc;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
 /// The final failure of a metadata call, before a path is attached to form a [SkerryException].
 public final class CallFailedException extends Exception {
   private static final long serialVersionUID = 1L;
-
-  /// Codes whose standard text is sufficient next to a path.
-  private static final Set<ErrorCode> STANDARD_TEXT_CODES =
-      EnumSet.of(
-          ErrorCode.NOT_FOUND,
-          ErrorCode.ALREADY_EXISTS,
-          ErrorCode.NOT_A_DIRECTORY,
-          ErrorCode.IS_A_DIRECTORY,
-          ErrorCode.DIRECTORY_NOT_EMPTY,
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.NAME_TOO_LONG,
-          ErrorCode.SYMBOLIC_LINK_LOOP,
-          ErrorCode.STALE);
-
-  /// Codes whose message is self-contained and needs no prefix.
-  private static final Set<ErrorCode> SELF_CONTAINED_CODES =
-      EnumSet.of(
-          ErrorCode.UNAVAILABLE,
-          ErrorCode.OUTCOME_UNKNOWN,
-          ErrorCode.UNAUTHENTICATED,
-          ErrorCode.CROSS_NAMESPACE);
 
   private final ErrorCode code;
   private final boolean mayHaveRun;
@@ -68,18 +45,27 @@ public final class CallFailedException extends Exception {
 
   /// Returns the user-facing exception with the server's message unchanged.
   public SkerryException withoutPath() {
-    String detail = String.valueOf(getMessage());
-    return new SkerryException(code, "", detail.isEmpty() ? code.text() : detail, this);
+    return new SkerryException(code, "", code.reasonOrText(String.valueOf(getMessage())), this);
   }
 
   private String describe() {
-    String detail = String.valueOf(getMessage());
-    if (code.isCompleteMessage(detail)) {
-      return detail;
-    }
-    if (STANDARD_TEXT_CODES.contains(code) || detail.isEmpty()) {
+    String reason = String.valueOf(getMessage());
+    if (reason.isEmpty()) {
       return code.text();
     }
-    return SELF_CONTAINED_CODES.contains(code) ? detail : code.text() + " (" + detail + ')';
+    return switch (code) {
+      // Next to a path, the standard text says everything.
+      case NOT_FOUND,
+          ALREADY_EXISTS,
+          NOT_A_DIRECTORY,
+          IS_A_DIRECTORY,
+          DIRECTORY_NOT_EMPTY,
+          NAME_TOO_LONG,
+          SYMBOLIC_LINK_LOOP ->
+          code.text();
+      case UNAVAILABLE, OUTCOME_UNKNOWN, UNAUTHENTICATED, CROSS_NAMESPACE -> reason;
+      case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, STALE -> code.text() + ": " + reason;
+      default -> code.text() + " (" + reason + ')';
+    };
   }
 }

@@ -220,7 +220,7 @@ public final class MetadataRouter {
         throw rejection(decision, mayHaveRun, call.mutation() && notDeduplicated);
       }
       requireRetryable(call, search, decision, mayHaveRun);
-      wait.onRetry(server + ": " + decision.message());
+      wait.onRetry(server + ": " + decision.code().reasonOrText(decision.message()));
       if (decision.leader().isPresent() && redirects < MAX_IMMEDIATE_REDIRECTS) {
         redirects++;
       } else {
@@ -281,7 +281,7 @@ public final class MetadataRouter {
         ? new CallFailedException(
             ErrorCode.OUTCOME_UNKNOWN,
             "an earlier attempt may have been applied, but the retry was rejected: "
-                + decision.message(),
+                + decision.code().reasonOrText(decision.message()),
             true)
         : new CallFailedException(decision.code(), decision.message(), mayHaveRun);
   }

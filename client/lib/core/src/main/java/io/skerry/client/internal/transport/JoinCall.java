@@ -155,7 +155,7 @@ public final class JoinCall {
     ErrorCode code = ErrorCode.ofNumber(detail.get().getCode());
     if (!code.retryable() && code != ErrorCode.UNAVAILABLE) {
       String message = detail.get().getMessage();
-      throw new SkerryException(code, "", message.isEmpty() ? code.text() : message);
+      throw new SkerryException(code, "", code.reasonOrText(message));
     }
   }
 
