@@ -118,6 +118,9 @@ final class AccessPolicy {
 
   /// Returns whether an upload has content whose restriction the cluster no longer enforces.
   private boolean withholds(Step step) throws IOException {
+    if (step.expected().isAbsent() && step.item().base().remote().type() == step.source().type()) {
+      withholdMoved(step.item(), step.path()); // It has replaced an entry that the cluster deleted.
+    }
     List<String> sources = new ArrayList<>(List.of(step.path()));
     origin(step).ifPresent(item -> sources.add(item.path()));
     if (step.expected().isAbsent()) {
@@ -137,6 +140,29 @@ final class AccessPolicy {
     return false;
   }
 
+  /// Makes the upload of a conflicting local version private, as far as it consists of moved
+  /// entries with their own ACL. The round that uploads them may no longer know their origin.
+  ///
+  /// @param path where the local version is kept
+  void withholdMoved(Item conflict, String path) throws IOException {
+    List<Item> items = new ArrayList<>(List.of(conflict));
+    items.addAll(tree.descendants(conflict.path()));
+    for (Item item : items) {
+      Entry local = item.on(Side.LOCAL);
+      Item origin = origin(Side.LOCAL, local).orElse(null);
+      if (origin != null && !local.attributes().hasOwner() && hasOwnAcl(origin)) {
+        restrictions.addLost(
+            path + item.path().substring(conflict.path().length()), local.isDirectory());
+      }
+    }
+  }
+
+  private boolean hasOwnAcl(Item item) throws IOException {
+    Entry remote = item.on(Side.REMOTE);
+    return restrictions.isLost(item.path())
+        || (remote.attributes().hasAcl() && !onlyInherits(item.path(), remote));
+  }
+
   /// Returns the paths that this pass has tried to upload privately.
   Set<String> withheld() {
     return withheld;
@@ -154,8 +180,8 @@ final class AccessPolicy {
       tracker.notice(
           String.join(", ", paths.subList(0, named))
               + (named < paths.size() ? " and " + (paths.size() - named) + " more" : "")
-              + ": uploaded for you only, because a restricted file or directory was deleted or"
-              + " replaced in the cluster; use skerry setfacl to grant access again");
+              + ": uploaded for you only, because a restricted file or directory was moved,"
+              + " deleted or replaced; use skerry setfacl to grant access again");
     }
   }
 
@@ -279,9 +305,12 @@ final class AccessPolicy {
 
   /// Returns the item at which the source of a step was last synchronized, if it has moved.
   private Optional<Item> origin(Step step) {
-    Side side = step.target().other();
-    return Optional.ofNullable(departed.get(new Inode(side, step.source().id())))
-        .filter(item -> item.base().on(side).type() == step.source().type());
+    return origin(step.target().other(), step.source());
+  }
+
+  private Optional<Item> origin(Side side, Entry entry) {
+    return Optional.ofNullable(departed.get(new Inode(side, entry.id())))
+        .filter(item -> item.base().on(side).type() == entry.type());
   }
 
   /// Returns whether a move must be a copy, so that the entry inherits the default ACL of its new
@@ -394,7 +423,7 @@ final class AccessPolicy {
   }
 
   /// A file that is moved over another takes on that file's group and ACL in the cluster.
-  private void warnIfReplacedByRestricted(Step step) throws IOException {
+  void warnIfReplacedByRestricted(Step step) throws IOException {
     if (step.target() == Side.LOCAL || step.kind() != Step.Kind.COPY) {
       return;
     }
@@ -406,13 +435,14 @@ final class AccessPolicy {
       return;
     }
     Attributes old = moved.get().base().remote().attributes();
+    boolean hadAcl = old.hasAcl() || moved.get().on(Side.REMOTE).attributes().hasAcl();
     Attributes own = step.expected().attributes();
     if (ConflictName.original(moved.get().path()).equals(Optional.of(step.path()))
-        && (own.hasAcl() || !old.hasAcl())) {
+        && (own.hasAcl() || !hadAcl)) {
       return; // The copy derives its permissions from this file.
     }
     if (Modes.restricts(step.attributes().mode() & READ, old.mode())
-        || ((old.hasAcl() || own.hasAcl())
+        || ((hadAcl || own.hasAcl())
             && moved.get().on(Side.REMOTE).isPresent()
             && !acl(moved.get().path()).equals(acl(step.path())))) {
       warn(

@@ -38,13 +38,19 @@ final class ConflictResolver {
   private final PassTracker tracker;
   private final ContentHasher reader;
   private final Restrictions restrictions;
+  private final AccessPolicy access;
   private final Map<String, String> reported;
   private final Map<String, String> decisions;
   private final Map<Conflict, Conflict.Choice> decidedCopies = new ConcurrentHashMap<>();
 
   ConflictResolver(
-      PairContext pair, PassTracker tracker, ContentHasher reader, Restrictions restrictions)
+      PairContext pair,
+      PassTracker tracker,
+      ContentHasher reader,
+      Restrictions restrictions,
+      AccessPolicy access)
       throws IOException {
+    this.access = access;
     this.restrictions = restrictions;
     this.pair = pair;
     this.state = pair.state();
@@ -137,6 +143,9 @@ final class ConflictResolver {
       warnIfAccessIsLost(step.item(), side == Side.LOCAL ? copy : step.path());
     } else if (side == Side.LOCAL) {
       restrictions.addLost(copy, loser.isDirectory());
+    }
+    if (side == Side.LOCAL || !inPlace) {
+      access.withholdMoved(step.item(), side == Side.LOCAL ? copy : step.path());
     }
     if (!inPlace) {
       state.remove(step.path());

@@ -93,7 +93,10 @@ final class FileCopier {
   /// fit.
   void checkStorable(Step step) throws IOException {
     String scratch =
-        MovePlanner.aside(new Move(step.target(), step.item(), step.item())).to().path();
+        MovePlanner.aside(
+                new Move(step.target(), step.item(), step.item()), pair.options().localName())
+            .to()
+            .path();
     try (Source source = pair.on(step.target().other()).open(step.path(), step.source());
         Sink sink = pair.on(step.target()).create(scratch, Entry.ABSENT, step.attributes(), "")) {
       reader.stream(

@@ -303,7 +303,8 @@ final class MoveGuard {
       Item item = changed.get(at);
       Step respelled = folded.get(fold(at));
       if (item != null && (deletions.containsKey(at) || held.containsKey(at))) {
-        return Optional.of(MovePlanner.aside(new Move(target, item, item)));
+        return Optional.of(
+            MovePlanner.aside(new Move(target, item, item), pair.options().localName()));
       } else if (item != null
           && respelled != null
           && TreePath.parent(respelled.path()).equals(TreePath.parent(at))

@@ -89,7 +89,7 @@ final class Pass {
     restrictions = new Restrictions(pair, mode != Mode.DRY_RUN);
     access = new AccessPolicy(pair, tracker, reader, restrictions);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
-    conflicts = new ConflictResolver(pair, tracker, reader, restrictions);
+    conflicts = new ConflictResolver(pair, tracker, reader, restrictions, access);
     commandFiles = new CommandFiles(pair);
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
@@ -352,7 +352,7 @@ final class Pass {
   private List<Move> breakCycles(ItemTree tree) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
-      Move aside = MovePlanner.aside(cycle.get(0));
+      Move aside = MovePlanner.aside(cycle.get(0), pair.options().localName());
       if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
           && !exposure.selection().excludes(aside.to().path(), aside.from().on(aside.target()))
           && confirmed(cycle).size() == cycle.size()) {

@@ -25,6 +25,9 @@ final class Restrictions {
   private static final PosixMetadata NO_ACL =
       new PosixMetadata("", "", List.of(), List.of(), Map.of());
 
+  /// Differs from the ID of every entry, including an absent one.
+  private static final long NO_INODE = -1;
+
   private final PairContext pair;
   private final boolean persistent;
   private final Map<String, Mark> marks = new ConcurrentHashMap<>();
@@ -39,7 +42,7 @@ final class Restrictions {
   /// For the marked paths, whether the restriction is lost, as far as this round knows.
   private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
 
-  /// @param id the restricted inode; 0 if there has been none at this path
+  /// @param id the restricted inode; [#NO_INODE] if there has been none at this path
   /// @param permissions its mode and ACLs, for comparison only
   private record Mark(long id, boolean directory, String permissions) {}
 
@@ -212,7 +215,7 @@ final class Restrictions {
 
   /// Passes a lost restriction on to a local copy that is about to be made.
   void addLost(String path, boolean directory) throws IOException {
-    set(path, new Mark(0, directory, ""));
+    set(path, new Mark(NO_INODE, directory, ""));
     store();
   }
 

@@ -129,6 +129,13 @@ final class StepExecutor {
       run(ready);
     } while (!ready.isEmpty());
     waiting.forEach(guard::hold);
+    for (Step held : waiting.keySet()) {
+      try {
+        access.warnIfReplacedByRestricted(held); // A later round may not know the file's origin.
+      } catch (IOException e) {
+        tracker.fail(held.item(), e);
+      }
+    }
   }
 
   private void delete(List<Step> deletions) throws IOException {

@@ -79,8 +79,12 @@ public final class MovePlanner {
 
   /// Returns a move of the same file to a temporary name. The base follows it, so an interrupted
   /// pass leaves an ordinary pending rename.
-  public static Move aside(Move move) {
-    String name = ".skerry-swap-" + Long.toHexString(move.from().on(move.target()).id());
+  ///
+  /// @param device distinguishes the name from those that other devices have left behind, whose
+  ///   inode IDs may be the same
+  public static Move aside(Move move, String device) {
+    int origin = List.of(device, move.target().name(), move.from().path()).hashCode();
+    String name = ".skerry-swap-%08x%x".formatted(origin, move.from().on(move.target()).id());
     String path = TreePath.child(TreePath.parent(move.from().path()), name);
     return new Move(move.target(), move.from(), new Item(path, Entries.ABSENT, Entries.ABSENT));
   }

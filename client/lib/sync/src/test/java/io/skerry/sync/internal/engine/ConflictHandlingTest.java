@@ -43,6 +43,42 @@ class ConflictHandlingTest extends TwoClientFixture {
     assertEquals(copy, String.join(",", copiesOf("f")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"f, f", "d, d/g"})
+  void fileWithAnAclStaysRestrictedIfItIsMovedIntoAConflict(String moved, String restricted)
+      throws IOException {
+    cluster.addAcl(restricted);
+    converge();
+    String secret = cluster.node(restricted).content();
+    laptop.disk.rename(moved, "taken");
+    laptop.disk.write(restricted, "successor");
+    cluster.write("taken", "a colleague's file");
+    cluster.write(restricted, "a colleague's edit");
+
+    assertTrue(converge().containsValue(secret));
+    cluster
+        .contents()
+        .forEach(
+            (path, content) -> {
+              if (content.equals(secret)) {
+                assertEquals(0600, cluster.entry(path).attributes().mode() & 0777, path);
+                assertTrue(laptop.wasWarned(path), laptop.notices::toString);
+              }
+            });
+  }
+
+  @Test
+  void fileWithAnAclStaysRestrictedIfItReplacesOneThatTheClusterDeleted() throws IOException {
+    cluster.addAcl("f");
+    converge();
+    laptop.disk.rename("f", "d/g");
+    cluster.delete("d/g");
+
+    assertEquals("old", converge().get("d/g"));
+    assertEquals(0600, cluster.entry("d/g").attributes().mode() & 0777);
+    assertTrue(laptop.wasWarned("d/g"), laptop.notices::toString);
+  }
+
   @Test
   void editSurvivesDeletionOfItsDirectory() throws IOException {
     laptop.disk.delete("d");

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,11 @@ final class PassInvariants {
   private final MemoryTree cluster;
 
   private final Map<String, Entries> base = new HashMap<>();
+
+  /// The paths of interrupted steps, whose base the pass may have to discard.
+  private final Set<String> interrupted = new HashSet<>();
+
+  private final int earlierNotices;
   private final View localBefore;
   private final View remoteBefore;
 
@@ -89,7 +95,9 @@ final class PassInvariants {
     this.cluster = cluster;
     localBefore = View.of(client.disk);
     remoteBefore = View.of(cluster);
+    earlierNotices = client.notices.size();
     try {
+      client.state.intents().forEach(intent -> interrupted.add(intent.path()));
       for (View view : List.of(localBefore, remoteBefore)) {
         for (String path : view.nodes.keySet()) {
           base.put(path, client.state.base(path));
@@ -129,7 +137,8 @@ final class PassInvariants {
                     && requireNonNull(after.get(side)).paths(line).isEmpty()) {
                   assertFalse(
                       synchronizes.test(left.get(0))
-                          && isMove(source, side.other(), paths.get(0), left.get(0)),
+                          && isMove(source, side.other(), paths.get(0), left.get(0))
+                          && !isEditInPlace(source, side.other(), paths.get(0), left.get(0)),
                       () ->
                           "half-applied change: " + line + " is left on one side only, in " + left);
                 }
@@ -148,6 +157,18 @@ final class PassInvariants {
         || successor.isDirectory()
         || (successor.id() != old.id()
             && (source.node(to).entry().id() == old.id() || base(to, side).isAbsent()));
+  }
+
+  /// Returns whether the cluster shows another client's move only as edits of existing files: the
+  /// origin's inode is still elsewhere, or the destination has its old inode and different content.
+  private boolean isEditInPlace(View source, Side side, String from, String to) {
+    long origin = base(from, side).id();
+    long destination = source.node(to).entry().id();
+    return side == Side.REMOTE
+        && destination != origin
+        && (source.nodes.values().stream().anyMatch(it -> it.entry().id() == origin)
+            || (destination == base(to, side).id()
+                && !source.node(to).content().equals(localBefore.node(from).content())));
   }
 
   /// Content gets no readers that it had on neither side, unless the user was warned. Files with an
@@ -193,10 +214,23 @@ final class PassInvariants {
             || wasOpened(before, after, TreePath.parent(directory)));
   }
 
-  /// Returns whether the client has synchronized a file with an ACL under its present name.
+  /// Returns whether the client has synchronized a file with an ACL under its present name. Only
+  /// the base connects a moved local file with that ACL, so it must still be valid.
   private boolean hasKnownAcl(String path) {
     return remoteBefore.hasAcl(path)
+        && !interrupted.contains(path)
+        && client.notices.stream().skip(earlierNotices).noneMatch(it -> it.contains("a backup"))
         && base(path, Side.REMOTE).id() == remoteBefore.node(path).entry().id();
+  }
+
+  /// Returns whether the client has a line from a different file, and has yet to see that another
+  /// user moved the line to `path`.
+  private boolean hasOtherOrigin(String line, String path) {
+    List<Long> holders =
+        localBefore.paths(line).stream().map(it -> localBefore.node(it).entry().id()).toList();
+    return base(path, Side.REMOTE).stamp() != remoteBefore.node(path).entry().stamp()
+        && !holders.contains(base(path, Side.LOCAL).id())
+        && !holders.isEmpty();
   }
 
   /// A file that derives from one with an ACL has it too, or is closed to others.
@@ -216,7 +250,9 @@ final class PassInvariants {
                                 remoteBefore.node(path).entry().isAbsent()
                                     && base(path, Side.REMOTE).isAbsent())
                         .isPresent()
-                    : !duplicates.contains(line) && earlier.stream().allMatch(this::hasKnownAcl);
+                    : !duplicates.contains(line)
+                        && earlier.stream()
+                            .allMatch(it -> hasKnownAcl(it) && !hasOtherOrigin(line, it));
             assertTrue(
                 !derived
                     || after.hasAcl(path)

@@ -243,6 +243,7 @@ final class Simulation implements AutoCloseable {
     if (events == start) {
       check(invariants, client, reported);
     }
+    new PassInvariants(client, cluster).collectDuplicates(duplicates);
     if (random.nextInt(6) == 0) {
       log(client, "loses power");
       client.disk.cutPower(random.nextInt(3));

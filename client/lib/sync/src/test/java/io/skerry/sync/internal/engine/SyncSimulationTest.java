@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `-Dhistories=N` [Simulation]s with consecutive seeds, starting at `-Dseed`.
 class SyncSimulationTest {
@@ -22,6 +23,15 @@ class SyncSimulationTest {
         simulation.trace.forEach(System.out::println);
         throw new AssertionError("-Dseed=" + (first + i) + ": " + e.getMessage(), e);
       }
+    }
+  }
+
+  /// Histories that once dropped the ACL of a moved file or, in the last case, never converged.
+  @ParameterizedTest
+  @ValueSource(longs = {100469, 101276, 101448, 101510, 101704, 3353598386856074231L})
+  void regressions(long seed) throws IOException {
+    try (Simulation simulation = new Simulation(seed, Simulation.Workload.CONCURRENT, false)) {
+      simulation.run();
     }
   }
 }
