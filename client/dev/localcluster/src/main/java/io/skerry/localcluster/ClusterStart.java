@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /// Creates and starts a local cluster by the same steps as a real installation: run `init`, start
 /// the metadata servers, join the storage nodes and workers, and create users.
@@ -278,6 +279,12 @@ public final class ClusterStart {
   private String startStorageAndWorkers(Provisioner members) throws IOException {
     List<ServerProcess> others = new ArrayList<>(cluster.processes(ServerRole.STORAGE));
     others.addAll(cluster.processes(ServerRole.WORKER));
+    // A server that was removed keeps running, and reports its removal only when it starts again.
+    Set<String> registered = members.registeredServers();
+    ClusterStop.stop(
+        others.stream()
+            .filter(it -> !it.node().embedded() && !registered.contains(it.node().name()))
+            .toList());
     new Parallel(CONCURRENT_STARTS)
         .attemptAll(
             withoutRemoved(others),

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Joins servers and users to a local cluster through join tokens, and creates its first namespace.
 public final class Provisioner {
@@ -60,6 +61,13 @@ public final class Provisioner {
   public boolean isVoter(String name) throws SkerryException {
     return admin.cluster().describe().groups().stream()
         .allMatch(group -> group.members().contains(name));
+  }
+
+  /// Returns the names of the servers that have registered and were not removed.
+  public Set<String> registeredServers() throws SkerryException {
+    return admin.cluster().describe().nodes().stream()
+        .map(ClusterDescription.Node::name)
+        .collect(Collectors.toSet());
   }
 
   /// Returns whether each storage node is up and either draining or a member of a placement group.
