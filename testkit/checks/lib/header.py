@@ -1,5 +1,6 @@
 """Reads the header of a check; see ../README.md. As a program, exits with an error if the given check cannot run."""
 import dataclasses
+import difflib
 import os
 import re
 import shutil
@@ -7,7 +8,8 @@ import sys
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[3]
-FIELD = re.compile(r"# (Summary|Requires|Quick|Limit|Sabotage): (.*)")
+FIELD = re.compile(r"# (\w+): (.*)")
+NAMES = "Summary", "Requires", "Quick", "Limit", "Sabotage"
 
 
 class InvalidHeader(Exception):
@@ -34,6 +36,8 @@ class Check:
             if not line.startswith("#"):
                 break
             if match := FIELD.fullmatch(line):
+                if match[1] not in NAMES and (similar := difflib.get_close_matches(match[1].title(), NAMES, 1, 0.8)):
+                    raise InvalidHeader(f"{path}: unknown header line '{match[1]}'; did you mean '{similar[0]}'?")
                 fields[match[1]] = f"{fields.get(match[1], '')} {match[2]}".strip()
         limit = re.fullmatch(r"(\d+) min", fields.get("Limit", ""))
         if "Summary" not in fields or not limit:

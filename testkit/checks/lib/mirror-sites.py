@@ -331,8 +331,9 @@ def fail_over(writer, at_b):
             time.sleep(1)
         service.kill()
         a.server.kill()
-        stated = recovery_time(b.mirror("failover", "one", "--yes")["details"])
-    require(stated, "failover stated no recovery point")
+        point = b.mirror("failover", "one", "--yes")["details"]["recoveryPoint"]
+    require(point, "failover stated no recovery point")
+    stated = datetime.fromisoformat(point).timestamp()
     found, last = contents(at_b / writer.directory), writer.files
     matches = [index for index, (_, files) in enumerate(writer.ledger) if files == found]
     require(matches, "the promoted tree is not a state that the primary ever had")

@@ -99,6 +99,30 @@ class CheckRunnerTest {
   }
 
   @Test
+  void resumeRepeatsACheckAfterItOrTheBuildHasChanged() throws Exception {
+    check("good", "", "echo run >>runs");
+    assertEquals(0, run("./good").exitCode());
+    executable("distribution/bin/skerry", "# rebuilt");
+    assertEquals(0, run("--resume", "./good").exitCode());
+    assertEquals("run\nrun\n", read("runs"));
+    check("good", "", "exit 1");
+    assertEquals(1, run("--resume", "./good").exitCode());
+  }
+
+  @Test
+  void badInputGetsOneLine() throws Exception {
+    check("good", "", "");
+    check("misspelled", "# Require: root", "");
+    Files.writeString(directory.resolve("plain"), read("good"));
+    for (String arguments :
+        List.of("./misspelled", "./plain", "--limit=0 ./good", "--logs plain ./good")) {
+      Output output = run(arguments.split(" ", -1));
+      assertEquals(2, output.exitCode(), output::toString);
+      assertEquals(1, output.err().lines().count(), output::toString);
+    }
+  }
+
+  @Test
   void sabotageMustBeIntroducedAndThenDetected() throws Exception {
     String header = "# Sabotage: changes a byte";
     String start = ". '" + CHECKS + "/lib/common'; parse_options '' \"$@\"; setup\n";
