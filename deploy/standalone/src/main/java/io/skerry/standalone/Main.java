@@ -4,6 +4,7 @@ import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.IoFailures;
 import io.skerry.daemon.runtime.Daemon;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.Spelling;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.local.LocalDirectories;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -109,8 +111,11 @@ public final class Main {
               + Spelling.suggestion(
                   e.getUnmatched().getFirst().split("=", 2)[0],
                   e.getCommandLine().getCommandSpec().optionsMap().keySet());
-      case CommandLine.ParameterException _, ProvisionException _, ConfigurationException _ ->
+      case ConfigurationException e ->
+          RefusalCode.CONFIGURATION_INVALID.tag(String.valueOf(e.getMessage()));
+      case CommandLine.ParameterException _, ProvisionException _ ->
           String.valueOf(failure.getMessage());
+      case FileSystemException e -> RefusalCode.DIRECTORY_UNUSABLE.tag(IoFailures.describe(e));
       case IOException e -> IoFailures.describe(e);
       case UncheckedIOException e -> describe(Objects.requireNonNull(e.getCause()));
       default -> "internal error: " + failure;

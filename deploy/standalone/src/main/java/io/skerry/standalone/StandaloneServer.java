@@ -61,7 +61,8 @@ public final class StandaloneServer implements AutoCloseable {
     startNode(metadataNode());
     directory.startNodes(this::startNode);
     if (running.size() == 1) {
-      throw ProvisionException.of(
+      throw ProvisionException.refusal(
+          RefusalCode.NODE_REMOVED,
           "all nodes in " + layout.dir() + " were removed from the cluster");
     }
   }

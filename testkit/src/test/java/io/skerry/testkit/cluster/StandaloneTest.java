@@ -13,6 +13,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
@@ -130,10 +131,11 @@ class StandaloneTest {
       }
     }
     assertRefused(
+        RefusalCode.CONFIGURATION_INVALID,
         "--host 127.0.0.1",
         new Options(Optional.of("127.0.0.2"), Optional.empty(), Optional.empty(), false));
     Path description = Files.move(dir().resolve("cluster.yaml"), home.resolve("saved"));
-    assertRefused("not empty", STORED);
+    assertRefused(RefusalCode.DIRECTORY_FOREIGN, "not empty", STORED);
     Files.move(description, dir().resolve("cluster.yaml"));
     try (StandaloneServer server = open(STORED);
         Skerry admin = connect()) {
@@ -145,7 +147,7 @@ class StandaloneTest {
   @Test
   void aBusyPortIsRefusedBeforeItIsStored() throws IOException {
     try (ServerSocket busy = new ServerSocket(ports.next(), 1, InetAddress.getLoopbackAddress())) {
-      assertRefused("--port", onPort(busy.getLocalPort()));
+      assertRefused(RefusalCode.PORT_UNAVAILABLE, "--port", onPort(busy.getLocalPort()));
     }
     assertFalse(Files.exists(dir().resolve("cluster.yaml")));
   }
@@ -154,16 +156,16 @@ class StandaloneTest {
   void aPreReleaseDirectoryIsRefusedAndLeftUnchanged() throws IOException {
     Path file = Files.createDirectories(dir()).resolve("cluster.yaml");
     Files.writeString(file, "cluster: old\n");
-    assertRefused("incompatible version", STORED);
+    assertRefused(RefusalCode.FORMAT_INCOMPATIBLE, "incompatible version", STORED);
     assertEquals("cluster: old\n", Files.readString(file));
     try (var entries = Files.list(dir())) {
       assertEquals(List.of(file), entries.toList());
     }
   }
 
-  private void assertRefused(String reason, Options options) {
+  private void assertRefused(RefusalCode code, String reason, Options options) {
     String line = assertThrows(ProvisionException.class, () -> open(options)).toString();
-    assertTrue(line.contains(reason), line);
+    assertTrue(line.contains(reason) && code.isTagOf(line), line);
   }
 
   private void join(String name) throws IOException {

@@ -4,8 +4,8 @@ package io.skerry.proto.health;
 /// rename a constant.
 public enum RefusalCode implements DiagnosticCode {
   CONFIGURATION_INVALID(
-      "A configuration file is unreadable or has an invalid value.",
-      "Correct the key that the message names."),
+      "A configuration file is unreadable, or a key or option has an invalid value.",
+      "Correct the key or option that the message names."),
   PORT_UNAVAILABLE(
       "The server cannot listen on an address.", "Free the port or correct the listen address."),
   CREDENTIALS_UNUSABLE(

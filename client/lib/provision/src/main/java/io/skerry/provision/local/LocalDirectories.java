@@ -5,6 +5,7 @@ import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.config.TrustStore;
 import io.skerry.client.error.IoFailures;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import java.io.IOException;
@@ -64,7 +65,8 @@ public record LocalDirectories(ProcessEnvironment environment, Consumer<String> 
   private static void requireNotSynchronized(Path dir) {
     for (Path at = ProtectedPaths.realPath(dir); at != null; at = at.getParent()) {
       if (Files.exists(at.resolve(TrustStore.FOLDER_ID))) {
-        throw ProvisionException.of(
+        throw ProvisionException.refusal(
+            RefusalCode.DIRECTORY_FOREIGN,
             dir
                 + " is in the synchronized folder "
                 + at

@@ -8,6 +8,7 @@ import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Yaml;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.PidFile;
@@ -160,7 +161,8 @@ public record LocalLayout(Path dir, Runnable onChange) {
   /// @throws ProvisionException if an incompatible version created the directory
   public void requireCompatible() {
     if (Files.exists(file()) && !Yaml.read(file()).text("format").equals(Optional.of(FORMAT))) {
-      throw ProvisionException.of(FormatLevel.incompatibleData(dir.toString()));
+      throw ProvisionException.refusal(
+          RefusalCode.FORMAT_INCOMPATIBLE, FormatLevel.incompatibleData(dir.toString()));
     }
   }
 

@@ -4,6 +4,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 
 /// The directory of a standalone server, locked by this process. It has the layout of a local
 /// cluster, so `SKERRY_DIR` and the `dev` commands work on it and each node can later run as a
-/// separate files. An interrupted first start resumes at the next start. Not thread-safe.
+/// separate process. An interrupted first start resumes at the next start. Not thread-safe.
 public final class StandaloneDirectory implements AutoCloseable {
   /// The namespace that a new server gets unless it is a demo.
   public static final String NAMESPACE = "data";
@@ -109,7 +110,8 @@ public final class StandaloneDirectory implements AutoCloseable {
     Path dir = layout.dir();
     if (Files.exists(layout.file())) {
       if (!layout.readOrFail().standalone()) {
-        throw ProvisionException.of(
+        throw ProvisionException.refusal(
+            RefusalCode.DIRECTORY_FOREIGN,
             dir + " contains a multi-process cluster; start it with: skerry dev start");
       }
     } else if (Files.exists(dir)) {
@@ -119,7 +121,8 @@ public final class StandaloneDirectory implements AutoCloseable {
         allowed.addAll(LocalLayout.MANAGED_ENTRIES);
       }
       if (!list(dir).stream().allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
-        throw ProvisionException.of(
+        throw ProvisionException.refusal(
+            RefusalCode.DIRECTORY_FOREIGN,
             dir + " is not empty and has no " + LocalClusterFile.FILE + "; use an empty directory");
       }
     }
@@ -127,7 +130,8 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   private void acquire() throws IOException {
     if (lock.tryLock() == null) {
-      throw ProvisionException.of(layout.dir() + " is in use by another standalone server");
+      throw ProvisionException.refusal(
+          RefusalCode.DIRECTORY_IN_USE, layout.dir() + " is in use by another standalone server");
     }
     files.pid().write(ProcessHandle.current().pid());
   }
@@ -193,10 +197,12 @@ public final class StandaloneDirectory implements AutoCloseable {
       client.connect(address, CONNECT_MILLIS);
       server.accept().close();
     } catch (BindException e) {
-      throw ProvisionException.of(
+      throw ProvisionException.refusal(
+          RefusalCode.PORT_UNAVAILABLE,
           "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
     } catch (IOException e) {
-      throw ProvisionException.of(
+      throw ProvisionException.refusal(
+          RefusalCode.CONFIGURATION_INVALID,
           "--host " + host + " does not reach this machine: " + e.getMessage());
     }
   }
@@ -210,7 +216,8 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   private <T> void requireUnchanged(String option, Optional<T> requested, T stored) {
     if (requested.isPresent() && !requested.get().equals(stored)) {
-      throw ProvisionException.of(
+      throw ProvisionException.refusal(
+          RefusalCode.CONFIGURATION_INVALID,
           ("%s was initialized with %s %s, which cannot be changed in place; see"
                   + " docs/operations/standalone.md")
               .formatted(layout.dir(), option, stored));
