@@ -158,7 +158,7 @@ public final class NamespaceSetting<T> {
   public static final NamespaceSetting<Duration> VERSIONS_MAX_AGE =
       new NamespaceSetting<>(
           "versions-max-age",
-          SettingType.duration().or("none", Duration.ZERO),
+          SettingType.ageLimit(),
           DEFAULT_RETENTION,
           "How long replaced or deleted content is kept as a version.",
           Optional.of(VERSIONS));

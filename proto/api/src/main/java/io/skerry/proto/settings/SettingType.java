@@ -45,22 +45,33 @@ record SettingType<T>(
 
   /// A positive number of bytes, or 0 for `none`.
   static SettingType<Long> byteLimit() {
-    return limit("SIZE", SettingType::formatSize);
+    return limit("SIZE", Units::parseSize, SettingType::formatSize);
   }
 
   /// A positive number, or 0 for `none`.
   static SettingType<Long> countLimit() {
-    return limit("N", Object::toString);
+    return limit("N", SettingType::parseLargeCount, Object::toString);
   }
 
-  private static SettingType<Long> limit(String syntax, Function<Long, String> formatter) {
-    return of(syntax, SettingType::parseLimit, formatter)
+  private static SettingType<Long> limit(
+      String syntax, Function<String, Long> parser, Function<Long, String> formatter) {
+    return of(syntax, text -> requireLimit(parser.apply(text), 0L), formatter)
         .where(it -> it >= 0, "must not be negative")
         .or("none", 0L);
   }
 
+  /// A positive duration, or zero for `none`.
+  static SettingType<Duration> ageLimit() {
+    return duration(text -> requireLimit(Units.parseDuration(text), Duration.ZERO))
+        .or("none", Duration.ZERO);
+  }
+
   static SettingType<Duration> duration() {
-    return of("DURATION", Units::parseDuration, Units::formatDuration)
+    return duration(Units::parseDuration);
+  }
+
+  private static SettingType<Duration> duration(Function<String, Duration> parser) {
+    return of("DURATION", parser, Units::formatDuration)
         .where(
             it -> !it.isNegative() && it.compareTo(MAX_DURATION) <= 0,
             "must be between zero and ten years")
@@ -138,9 +149,16 @@ record SettingType<T>(
     return Integer.parseInt(text);
   }
 
-  private static long parseLimit(String text) {
-    long limit = Units.parseSize(text);
-    if (limit == 0) {
+  /// Accepts a multiplier, as in `10M`, but not a unit of bytes.
+  private static long parseLargeCount(String text) {
+    if (!text.matches("(?i)[0-9.]+[kmgt]?")) {
+      throw invalid("count", text);
+    }
+    return Units.parseSize(text);
+  }
+
+  private static <T> T requireLimit(T limit, T zero) {
+    if (limit.equals(zero)) {
       throw new IllegalArgumentException("a limit must be positive; to remove it, use \"none\"");
     }
     return limit;

@@ -40,6 +40,8 @@ class NamespaceSettingsTest {
   @CsvSource({
     "replicas, 10, replicas must be 1 to 9",
     "quota-bytes, 0, a limit must be positive",
+    "versions-max-age, 0s, a limit must be positive",
+    "quota-inodes, 5MiB, invalid count",
     "trash, 1500ms, whole number of seconds",
     "trash, 3651d, ten years",
     "inline-threshold, 5G, must be 0 to 65536",
