@@ -177,6 +177,10 @@ class P5AccessTokenTest {
       NewAccessToken other = token(alice, TTL);
       try (Skerry client = connect(created.text())) {
         assertRefused(ErrorCode.ROLE_REFUSED, () -> token(client, TTL));
+        String refusal =
+            assertThrows(SkerryException.class, () -> client.cluster().createGroup("by-token", 0))
+                .getMessage();
+        assertTrue(refusal.contains("token never has administrator rights"), refusal);
         assertRefused(
             ErrorCode.ROLE_REFUSED,
             () -> {

@@ -21,6 +21,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
@@ -181,7 +182,8 @@ public final class RequestResolver {
     if (identity.role() != Role.ADMIN) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
-          identity.principal() + " is not an administrator of this cluster");
+          AuthorizationInterceptor.notAdministrator(
+              identity, Optional.ofNullable(PeerCertificate.CURRENT.get())));
     }
     return caller();
   }

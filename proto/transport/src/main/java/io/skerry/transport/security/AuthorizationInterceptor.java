@@ -87,7 +87,8 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           default -> allowed.contains(caller.role());
         };
     if (!permitted) {
-      return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, refusal(caller, allowed, method));
+      return ErrorTrailer.refuse(
+          call, ErrorCode.ROLE_REFUSED, refusal(caller, certificate.get(), allowed, method));
     }
     Context context =
         Context.current()
@@ -96,12 +97,21 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     return Contexts.interceptCall(context, call, headers, next);
   }
 
-  private static String refusal(PeerIdentity caller, Set<Role> allowed, String method) {
+  /// Returns the message for a caller that lacks the admin role.
+  public static String notAdministrator(
+      PeerIdentity caller, Optional<PeerCertificate> certificate) {
+    return certificate.flatMap(PeerCertificate::token).isPresent()
+        ? "an access token never has administrator rights; use an administrator's identity"
+        : caller.principal() + " is not an administrator of this cluster";
+  }
+
+  private static String refusal(
+      PeerIdentity caller, PeerCertificate certificate, Set<Role> allowed, String method) {
     if (caller.role() == Role.OPERATOR) {
       return caller.name() + " is a read-only operator, who cannot make changes or access files";
     }
     return allowed.equals(ADMINS)
-        ? caller.principal() + " is not an administrator of this cluster"
+        ? notAdministrator(caller, Optional.of(certificate))
         : "role %s may not call %s".formatted(caller.role().label(), method);
   }
 }

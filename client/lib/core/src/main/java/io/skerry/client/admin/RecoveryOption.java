@@ -31,7 +31,8 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
             List.of(
                 dev
                     ? skerry + " dev start  # or undo dev pause or dev partition"
-                    : "sudo systemctl start skerry-metadata  # on each missing server")),
+                    : "sudo systemctl start skerry-metadata  # or skerry-standalone; on each"
+                        + " missing server")),
         new RecoveryOption(
             "If they are lost permanently, rebuild the metadata from the surviving disks. First"
                 + " make sure that they are stopped and never return: behind a network partition"

@@ -53,7 +53,7 @@ public final class ShareCalls implements Shares {
     if (!status.isDirectory()) {
       throw directory.failure(
           ErrorCode.NOT_A_DIRECTORY,
-          "only directories can be shared; share the one that contains this file");
+          "only directories can be shared; move the file into a directory of its own");
     }
     ShareRef share = reference(directory.namespace(), status.inode(), grantee);
     set(directory, SetShareRequest.newBuilder().setShare(share).setRole(role.number()));
