@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// the user is warned. Thread-safe between calls of [#startRound].
 final class AccessPolicy {
   private static final int READ = 044;
-  private static final int OTHERS_READ = 4;
   private static final int SETGID_AND_STICKY = 03000;
   private static final int MAX_NAMED_PATHS = 20;
 
@@ -409,8 +408,7 @@ final class AccessPolicy {
   private void warnIfMoreOpen(Step step, int mode) throws IOException {
     int source = step.source().attributes().mode();
     // A local copy of a file with an ACL is often more private, and the mask is not a grant.
-    int compared =
-        (mode & Attributes.ACL) != 0 ? 0 : step.source().attributes().hasAcl() ? OTHERS_READ : READ;
+    int compared = (mode & Attributes.ACL) != 0 ? 0 : READ;
     if (step.kind() == Step.Kind.COPY
         && Modes.restricts(mode & compared, source & ~hidden(step))
         && !isShared(step.item())) {

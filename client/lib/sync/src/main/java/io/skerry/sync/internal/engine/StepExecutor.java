@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.engine;
 
+import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Operation;
@@ -162,6 +163,9 @@ final class StepExecutor {
       List<Step> own =
           towards(side, select(steps, Step.Kind.ATTRIBUTES, Step.Kind.COPY, Step.Kind.DELETE));
       Set<String> unfinished = new HashSet<>();
+      tracker.report().problems().stream()
+          .filter(problem -> problem.kind() == Problem.Kind.DELETION)
+          .forEach(held -> TreePath.addWithAncestors(held.path(), unfinished));
       for (Step step : own) {
         if (step.expected().isPresent()
             && !opensDirectory(step)

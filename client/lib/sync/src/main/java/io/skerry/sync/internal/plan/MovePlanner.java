@@ -168,6 +168,8 @@ public final class MovePlanner {
     if (found.type() != agreed.type()
         || found.isUnrelatedTo(agreed)
         || exposes(move)
+        || leavesRestrictedDirectory(tree, move)
+        || exposesOldContent(tree, move)
         || TreePath.isWithin(move.to().path(), move.from().path())
         || (move.isDone()
             && (found.id() != agreed.id() || move.from().on(target).id() == agreed.id()))) {
@@ -181,6 +183,40 @@ public final class MovePlanner {
                             && !parent.holdsUnrelatedEntries()
                             && !parent.hasContestedAccess())
                         || (parent.on(target).isAbsent() && !parent.hasBase()));
+  }
+
+  /// Returns whether a move leaves a directory that the target has restricted since the last pass.
+  /// The entry may have content there that the user who moved it has never seen.
+  private static boolean leavesRestrictedDirectory(ItemTree tree, Move move) {
+    Side target = move.target();
+    return !move.isDone()
+        && tree.ancestors(move.from().path()).stream()
+            .filter(parent -> !TreePath.isWithin(move.to().path(), parent.path()))
+            .anyMatch(
+                parent ->
+                    AttributeMerge.restricts(
+                        parent.base().on(target).attributes(), parent.on(target).attributes()));
+  }
+
+  /// Returns whether an edited file would reach more users before the edit has reached it.
+  private static boolean exposesOldContent(ItemTree tree, Move move) {
+    Side source = move.target().other();
+    Entry before = move.from().base().on(source);
+    Entry after = move.to().on(source);
+    return !move.isDone()
+        && after.isFile()
+        && (before.size() != after.size()
+            || before.attributes().mtime() != after.attributes().mtime())
+        && Modes.restricts(
+            searchers(tree, move.to(), move.target()), searchers(tree, move.from(), move.target()));
+  }
+
+  /// Returns the bits of the classes that can reach an item, once its directories exist on a side.
+  private static int searchers(ItemTree tree, Item item, Side side) {
+    return tree.ancestors(item.path()).stream()
+        .map(parent -> parent.on(parent.on(side).isDirectory() ? side : side.other()))
+        .mapToInt(directory -> Modes.searchers(directory.attributes().mode()))
+        .reduce(Modes.SHARED, (a, b) -> a & b);
   }
 
   /// Returns whether an entry would enter another directory before a restriction has reached it.

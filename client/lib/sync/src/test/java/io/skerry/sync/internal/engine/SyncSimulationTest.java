@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `-Dhistories=N` [Simulation]s with consecutive seeds, starting at `-Dseed`.
 class SyncSimulationTest {
@@ -26,11 +25,22 @@ class SyncSimulationTest {
     }
   }
 
-  /// Histories that once dropped the ACL of a moved file or, in the last case, never converged.
+  /// Histories that once widened permissions or, in the last case, never converged.
   @ParameterizedTest
-  @ValueSource(longs = {100469, 101276, 101448, 101510, 101704, 3353598386856074231L})
-  void regressions(long seed) throws IOException {
-    try (Simulation simulation = new Simulation(seed, Simulation.Workload.CONCURRENT, false)) {
+  @CsvSource({
+    "100469, CONCURRENT, false",
+    "101276, CONCURRENT, false",
+    "101448, CONCURRENT, false",
+    "101510, CONCURRENT, false",
+    "101704, CONCURRENT, false",
+    "500422, CONCURRENT, false",
+    "500433, CONCURRENT, false",
+    "300206, SINGLE_WRITER, false",
+    "900057, SINGLE_WRITER, true",
+    "3353598386856074231, CONCURRENT, false"
+  })
+  void regressions(long seed, Simulation.Workload workload, boolean sites) throws IOException {
+    try (Simulation simulation = new Simulation(seed, workload, sites)) {
       simulation.run();
     }
   }
