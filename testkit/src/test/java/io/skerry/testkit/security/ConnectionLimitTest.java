@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.ManagedChannel;
 import io.skerry.client.Skerry;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
@@ -76,7 +77,9 @@ final class ConnectionLimitTest {
   private void connect(LocalCluster cluster, ClientConfig user, int count) {
     for (int i = 0; i < count; i++) {
       pools.add(new ChannelPool(user.tls()));
-      pools.getLast().metadata(cluster.metadataServers().getFirst()).connect();
+      var channel =
+          (ManagedChannel) pools.getLast().metadata(cluster.metadataServers().getFirst()).channel();
+      channel.getState(/* requestConnection= */ true);
     }
   }
 

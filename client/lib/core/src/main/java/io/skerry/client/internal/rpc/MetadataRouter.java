@@ -53,7 +53,6 @@ public final class MetadataRouter {
 
   private final ChannelPool channels;
   private final ServerDiscovery servers;
-  private final StandbyConnections standby;
   private final LeaderHints hints;
   private final Duration callTimeout;
   private final OutageMonitor outages;
@@ -87,7 +86,6 @@ public final class MetadataRouter {
     this.renewal = renewal;
     this.channels = channels;
     this.servers = new ServerDiscovery(servers, hints);
-    this.standby = new StandbyConnections(channels, this.servers);
     this.hints = hints;
     this.callTimeout = callTimeout;
   }
@@ -265,7 +263,6 @@ public final class MetadataRouter {
     if (servers.tryClaimRefresh()) {
       refresh(server);
     }
-    standby.onResponse();
   }
 
   /// Polls for new credentials now, and returns whether the poll completed.

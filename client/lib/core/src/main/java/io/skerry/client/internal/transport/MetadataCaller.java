@@ -47,11 +47,6 @@ public final class MetadataCaller {
     return channel;
   }
 
-  /// Starts connecting, unless already connected.
-  public void connect() {
-    channel.getState(/* requestConnection= */ true);
-  }
-
   /// Returns whether the TLS and HTTP/2 handshakes have completed.
   public boolean isConnected() {
     return channel.getState(/* requestConnection= */ false) == ConnectivityState.READY;

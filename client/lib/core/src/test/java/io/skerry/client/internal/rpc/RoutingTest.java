@@ -92,25 +92,6 @@ final class RoutingTest {
     assertEquals(1, otherService.requestIds().size());
   }
 
-  @Test
-  void onlyBusyClientOpensStandbyConnections() throws Exception {
-    try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
-      for (int call = 0; call < StandbyConnections.CALLS_PER_CHECK / 2; call++) {
-        skerry.files().stat("/demo/d");
-      }
-      assertEquals(0, other.connections());
-
-      while (other.connections() == 0) {
-        skerry.files().stat("/demo/d");
-      }
-      assertEquals(List.of(), otherService.requestIds());
-
-      server.close();
-      assertEquals(7, skerry.files().stat("/demo/d").inode());
-      assertEquals(1, other.connections());
-    }
-  }
-
   /// The only configured server responds once with a server list and then stops.
   @Test
   void failsOverToDiscoveredServers() throws Exception {
