@@ -179,7 +179,7 @@ class P5AccessTokenTest {
         assertRefused(ErrorCode.ROLE_REFUSED, () -> token(client, TTL));
         String refusal =
             assertThrows(SkerryException.class, () -> client.cluster().createGroup("by-token", 0))
-                .getMessage();
+                .toString();
         assertTrue(refusal.contains("token never has administrator rights"), refusal);
         assertRefused(
             ErrorCode.ROLE_REFUSED,
