@@ -123,9 +123,7 @@ public final class FaultProxy implements AutoCloseable {
   private void accept(Links links) {
     while (!listener.isClosed()) {
       try {
-        Socket caller = listener.accept();
-        sockets.add(caller);
-        Thread.ofVirtual().start(() -> serve(caller, links));
+        admit(listener.accept(), links);
       } catch (IOException e) {
         if (!listener.isClosed()) {
           System.err.println("proxy for " + target + ": " + e.getMessage());
@@ -134,7 +132,19 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  private void serve(Socket caller, Links links) {
+  /// Finds the link on the accepting thread. This can take seconds on a host with many sockets,
+  /// during which a virtual thread would hold a carrier that established connections need.
+  private void admit(Socket caller, Links links) throws IOException {
+    try {
+      Link link = links.from(caller.getPort());
+      sockets.add(caller);
+      Thread.ofVirtual().start(() -> serve(caller, link));
+    } catch (IOException e) {
+      caller.close();
+    }
+  }
+
+  private void serve(Socket caller, Link link) {
     Socket server = new Socket();
     sockets.add(server);
     try (caller;
@@ -142,7 +152,6 @@ public final class FaultProxy implements AutoCloseable {
       if (refusing || listener.isClosed() || sockets.size() > MAX_SOCKETS) {
         return;
       }
-      Link link = links.from(caller.getPort());
       link.awaitUp();
       server.connect(target, CONNECT_MILLIS);
       caller.setTcpNoDelay(true);

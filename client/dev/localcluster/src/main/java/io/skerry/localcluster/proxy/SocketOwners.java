@@ -1,12 +1,14 @@
 package io.skerry.localcluster.proxy;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Identifies the process at the other end of a local TCP connection by matching socket inodes in
 /// `/proc/net/tcp` and `/proc/PID/fd`. Needs neither root nor cooperation from the servers.
@@ -50,7 +52,13 @@ final class SocketOwners {
       if (!Files.isReadable(file)) {
         continue;
       }
-      for (String line : Files.readAllLines(file)) {
+      List<String> candidates;
+      try (Stream<String> lines = Files.lines(file)) {
+        candidates = lines.filter(line -> line.contains(local)).toList();
+      } catch (UncheckedIOException e) {
+        throw new IOException(e);
+      }
+      for (String line : candidates) {
         String[] fields = line.strip().split("\\s+", -1);
         if (fields.length > INODE
             && fields[LOCAL].endsWith(local)
