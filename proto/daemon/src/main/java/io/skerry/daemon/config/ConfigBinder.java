@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -59,8 +62,13 @@ public final class ConfigBinder {
       return parse(schema, file.toString(), Files.readString(file), base);
     } catch (NoSuchFileException e) {
       throw new ConfigException(file + ": no such configuration file", e);
+    } catch (AccessDeniedException e) {
+      throw new ConfigException(file + ": cannot be read: Permission denied", e);
+    } catch (CharacterCodingException e) {
+      throw new ConfigException(file + ": not UTF-8 text", e);
     } catch (IOException e) {
-      throw new ConfigException(file + ": cannot be read: " + e, e);
+      String reason = e instanceof FileSystemException named ? named.getReason() : e.getMessage();
+      throw new ConfigException(file + ": cannot be read: " + reason, e);
     }
   }
 

@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests parsing and validation of `worker.yaml`.
 final class WorkerConfigTest {
@@ -57,6 +61,26 @@ final class WorkerConfigTest {
   @Test
   void rejectsAddressWithoutPort() {
     assertTrue(parseError(VALID.replace(":7000", "")).contains("is not host:port"));
+  }
+
+  @Test
+  void saysWhyFileCannotBeRead(@TempDir Path directory) throws IOException {
+    Path binary = Files.write(directory.resolve("binary"), new byte[] {-1});
+    Map.of(
+            directory,
+            "cannot be read: Is a directory",
+            directory.resolve("missing"),
+            "no such configuration file",
+            binary,
+            "not UTF-8 text")
+        .forEach(
+            (file, reason) ->
+                assertEquals(
+                    file + ": " + reason,
+                    assertThrows(
+                            ConfigException.class,
+                            () -> ConfigBinder.read(WorkerConfig.class, file))
+                        .getMessage()));
   }
 
   @Test

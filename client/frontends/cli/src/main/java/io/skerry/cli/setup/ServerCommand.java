@@ -5,7 +5,6 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.launch.HugePages;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -41,9 +40,6 @@ public final class ServerCommand extends Subcommand {
   public Integer call() throws IOException {
     ServerRole serverRole = ServerRole.of(role);
     Path file = context().normalizedPath(config);
-    if (!Files.isReadable(file)) {
-      throw CommandException.of(config + ": No such file or directory");
-    }
     List<String> command =
         context().serverJvm().command(serverRole, List.of("--config", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
