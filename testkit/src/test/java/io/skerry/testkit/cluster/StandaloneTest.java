@@ -130,6 +130,8 @@ class StandaloneTest {
         Contents.write(admin.files(), "/more/file", content(FILES));
       }
     }
+    String health = cli().run(List.of("health", "--json", "--timeout", "1")).out();
+    assertTrue(health.contains("\"code\":\"cluster-unreachable\""), health);
     assertRefused(
         RefusalCode.CONFIGURATION_INVALID,
         "--host 127.0.0.1",

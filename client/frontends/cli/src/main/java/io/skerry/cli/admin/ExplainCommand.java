@@ -60,7 +60,7 @@ public final class ExplainCommand extends Subcommand {
 
   @Option(
       names = "--json",
-      description = "Print a JSON object with the keys subject, lines, problems and outage.")
+      description = "Print a JSON object with the keys subject, diagnoses, problems and outage.")
   private boolean json;
 
   @Parameters(
@@ -83,7 +83,7 @@ public final class ExplainCommand extends Subcommand {
             .orElse(subject.replaceFirst("^namespace ", ""));
     Optional<Outage> outage;
     List<Diagnosis> diagnoses;
-    try (Skerry skerry = new Connections(context()).open(paths)) {
+    try (Skerry skerry = new Connections(context()).allowingStopped(json).open(paths)) {
       outage = OutageOutput.detect(context(), skerry, paths);
       if (outage.isPresent() && outage.get().affects(namespace)) {
         diagnoses = List.of();

@@ -44,7 +44,7 @@ public final class HealthCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     ClusterHealth health;
-    try (Skerry skerry = new Connections(context()).open()) {
+    try (Skerry skerry = new Connections(context()).allowingStopped(json).open()) {
       health =
           ClusterHealth.of(skerry.cluster(), OutageOutput.detect(context(), skerry, List.of()));
     }

@@ -44,16 +44,21 @@ public final class Connections {
     this.allowStopped = allowStopped;
   }
 
+  /// Returns connections that can select a stopped local cluster, to report it as unreachable.
+  public Connections allowingStopped(boolean allow) {
+    return new Connections(context, allow);
+  }
+
   /// Returns a configuration without caches, because a sync must never act on stale metadata.
   ///
   /// @param continuous whether a stopped local cluster can be selected, to wait for it
   public ClientConfig configForSync(RemotePath path, boolean continuous) {
-    return new Connections(context, continuous).config(path.cluster()).withoutCaches();
+    return allowingStopped(continuous).config(path.cluster()).withoutCaches();
   }
 
   /// Returns a configuration without caches. A stopped local cluster can be selected.
   public ClientConfig configForConsole() {
-    return new Connections(context, true).config(Optional.empty()).withoutCaches();
+    return allowingStopped(true).config(Optional.empty()).withoutCaches();
   }
 
   /// Connects to the cluster that these paths, the options and the environment select.
@@ -75,7 +80,7 @@ public final class Connections {
 
   /// Returns the local cluster if it is running and the paths refer to it.
   public Optional<LocalClusterFile> local(List<RemotePath> paths) {
-    List<String> servers = config(clusterInUris(paths)).servers();
+    List<String> servers = allowingStopped(true).configFor(paths).servers();
     return LocalClusterFile.of(context.processEnvironment())
         .filter(Connections::isRunning)
         .filter(local -> !Collections.disjoint(servers, local.profile().servers()));
