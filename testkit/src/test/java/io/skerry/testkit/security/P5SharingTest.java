@@ -268,7 +268,8 @@ class P5SharingTest {
     assertEquals(List.of("s"), names(bob, root + "/.snapshots"));
     assertEquals(List.of("team"), names(bob, inSnapshot(parent)));
     assertEquals(team + "/plan", read(bob, inSnapshot(team + "/plan")));
-    denied(() -> read(bob, inSnapshot(parent + "/sibling")));
+    String denial = denied(() -> read(bob, inSnapshot(parent + "/sibling")));
+    assertTrue(denial.endsWith("share add " + parent + " user:bob --read"), denial);
     denied(() -> read(bob, hidden));
     List<TrashedFile> trash = new ArrayList<>();
     bob.trash().list(root).forEach(trash::add);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 public final class Denials {
   private static final int MAX_DEPTH = 64;
   private static final int MAX_PATH_LENGTH = 1_024;
+  private static final String SNAPSHOTS = ".snapshots";
   private static final Pattern SHELL_WORD = Pattern.compile("[A-Za-z0-9_./:@%+=,-]+");
 
   private Denials() {}
@@ -143,10 +144,12 @@ public final class Denials {
 
   /// Explains that neither the namespace role nor a share allows reading or writing at a target.
   ///
-  /// @param names the requested path below the root, as far as it is known
+  /// @param requested the requested path below the root, as far as it is known
   public static RejectedException ofRole(
-      Caller caller, Namespace namespace, NamespaceRole needed, List<String> names) {
-
+      Caller caller, Namespace namespace, NamespaceRole needed, List<String> requested) {
+    // A snapshot cannot be shared, so the advice names the current directory.
+    List<String> names =
+        requested.indexOf(SNAPSHOTS) == 0 ? requested.stream().skip(2).toList() : requested;
     // Looking up whether the last name is a directory would reveal that it exists.
     String path =
         "/"
