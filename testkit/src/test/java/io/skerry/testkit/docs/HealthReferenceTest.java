@@ -6,10 +6,12 @@ import io.skerry.proto.health.DiagnosticCode;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,8 @@ final class HealthReferenceTest {
 
       In JSON, each problem, warning and activity has its `code`, a `subject` such as
       `{"kind": "storage-node", "id": "s1"}`, and a list of the other subjects that are `affected`.
+      The kinds of subject are:
+
       """;
 
   private static String section(String title, String text, DiagnosticCode[] codes) {
@@ -50,6 +54,11 @@ final class HealthReferenceTest {
   void pageIsUpToDate() throws IOException {
     String page =
         INTRODUCTION
+            + Stream.of(Subject.Kind.values())
+                .map(it -> "`" + it.label() + "`")
+                .gather(Gatherers.windowFixed(5))
+                .map(it -> String.join(", ", it))
+                .collect(Collectors.joining(",\n", "", ".\n"))
             + section(
                 "Problems",
                 "A problem makes the status `degraded` or `failed`.",

@@ -31,7 +31,7 @@ public enum RefusalCode implements DiagnosticCode {
           + "an incompatible version.",
       "Follow the advice in the message."),
   MASTER_KEY_UNREADABLE(
-      "The master key file cannot be read.",
+      "The master key file is missing, unreadable, malformed or accessible to other users.",
       "Restore the file with mode 0600, or correct `masterKey`."),
   MASTER_KEY_WRONG(
       "The master key file belongs to another cluster or lacks the current key.",
