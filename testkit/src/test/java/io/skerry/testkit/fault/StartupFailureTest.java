@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 class StartupFailureTest {
   private static final String TLS_STORAGE = "conf/tls/";
+  private static final int RECORD_HEADER_BYTES = 7;
   private static final Duration YEARS = Duration.ofDays(800);
 
   @TempDir static Path directory;
@@ -224,10 +227,23 @@ class StartupFailureTest {
     while (used > 0 && bytes[used - 1] == 0) {
       used--;
     }
-    for (int offset = used / 4; offset < used / 4 + Math.min(8, used / 2); offset++) {
+    int from = file.toString().contains("MANIFEST-") ? payloadStart(bytes, used / 4) : used / 4;
+    for (int offset = from; offset < from + Math.min(8, used / 2); offset++) {
       bytes[offset] ^= 0x5a;
     }
     Files.write(file, bytes);
+  }
+
+  /// Returns the start of the payload of the manifest record that contains an offset. RocksDB takes
+  /// a corrupt length in a record's header for a torn final write.
+  private static int payloadStart(byte[] manifest, int offset) {
+    ByteBuffer records = ByteBuffer.wrap(manifest).order(ByteOrder.LITTLE_ENDIAN);
+    int payload = 0;
+    for (int next = 0; next <= offset; ) {
+      payload = next + RECORD_HEADER_BYTES;
+      next = payload + records.getChar(next + Integer.BYTES);
+    }
+    return payload;
   }
 
   private static void assertRefused(String name, String... expectedParts) throws Exception {
