@@ -12,6 +12,7 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.server.Main;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
@@ -191,6 +192,25 @@ public final class LocalCluster implements AutoCloseable {
   /// Starts a server that was killed or stopped.
   public void restart(String name) {
     server(name).start();
+  }
+
+  /// Waits until all servers are up. A restarted server may still be starting, and killing another
+  /// one would then lose the quorum.
+  public void awaitAllUp() {
+    long since = System.nanoTime();
+    try (Skerry admin = connect("admin")) {
+      poll()
+          .ignoreExceptions()
+          .until(
+              () -> {
+                Duration waited = Duration.ofNanos(System.nanoTime() - since);
+                return admin.cluster().describe().nodes().stream()
+                        .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
+                    && admin.cluster().health().problems().stream()
+                        .noneMatch(
+                            problem -> problem.subject().kind() == Subject.Kind.METADATA_SERVER);
+              });
+    }
   }
 
   /// Waits until the root group reports exactly this many storage nodes as up.

@@ -1,10 +1,5 @@
 package io.skerry.testkit.cluster;
 
-import static org.awaitility.Awaitility.await;
-
-import io.skerry.client.Skerry;
-import io.skerry.proto.health.Subject;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -16,8 +11,6 @@ final class ReusedClusters implements ParameterResolver {
   /// Shortened because a new leader treats all files as open for this long, so that deleted files
   /// still count toward usage.
   private static final int OPEN_FILE_LEASE_MILLIS = 5_000;
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(ReusedClusters.class);
@@ -49,26 +42,6 @@ final class ReusedClusters implements ParameterResolver {
         .withSetting("openFileLease", OPEN_FILE_LEASE_MILLIS + "ms");
   }
 
-  /// Waits until all servers are up. A server restarted by the previous test class may still be
-  /// starting, and killing another one would then lose the quorum.
-  private static void awaitAllUp(LocalCluster cluster) {
-    long since = System.nanoTime();
-    try (Skerry admin = cluster.connect("admin")) {
-      await()
-          .atMost(TIMEOUT)
-          .ignoreExceptions()
-          .until(
-              () -> {
-                Duration waited = Duration.ofNanos(System.nanoTime() - since);
-                return admin.cluster().describe().nodes().stream()
-                        .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
-                    && admin.cluster().health().problems().stream()
-                        .noneMatch(
-                            problem -> problem.subject().kind() == Subject.Kind.METADATA_SERVER);
-              });
-    }
-  }
-
   private static final class ReusedCluster implements AutoCloseable {
     private final TemporaryCluster running;
     private Optional<Class<?>> currentClass = Optional.empty();
@@ -80,7 +53,7 @@ final class ReusedClusters implements ParameterResolver {
     LocalCluster prepareFor(Class<?> testClass) {
       if (!currentClass.equals(Optional.of(testClass))) {
         running.cluster().reset();
-        awaitAllUp(running.cluster());
+        running.cluster().awaitAllUp();
         currentClass = Optional.of(testClass);
       }
       return running.cluster();

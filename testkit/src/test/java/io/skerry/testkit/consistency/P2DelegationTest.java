@@ -380,6 +380,7 @@ class P2DelegationTest {
         writer.files().setMode("/demo/failover", 0601 + i);
         assertEquals(0601 + i, mode(reader, "/demo/failover"));
         cluster.restart(leader);
+        cluster.awaitAllUp();
       }
     }
   }
