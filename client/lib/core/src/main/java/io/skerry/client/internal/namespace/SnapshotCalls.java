@@ -144,10 +144,13 @@ public final class SnapshotCalls implements Snapshots {
     }
   }
 
-  /// A standard text such as "File exists" would appear to describe the namespace.
+  /// A standard text such as "File exists" would appear to describe the namespace. Those of a
+  /// denial and of a read-only replica do describe it.
   private static SkerryException withServerMessage(RemotePath root, SkerryException failure) {
     return failure.getCause() instanceof CallFailedException call
             && call.code() == failure.errorCode()
+            && call.code() != ErrorCode.PERMISSION_DENIED
+            && call.code() != ErrorCode.READ_ONLY
         ? root.failure(call.code(), String.valueOf(call.withoutPath().getMessage()), call)
         : failure;
   }
