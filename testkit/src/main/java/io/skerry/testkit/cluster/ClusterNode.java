@@ -173,6 +173,13 @@ public final class ClusterNode {
     signal("STOP");
   }
 
+  /// Resumes a separate process that a failed test may have left paused.
+  void resumeIfPaused() {
+    if (separate && isAlive()) {
+      resume();
+    }
+  }
+
   /// Sends SIGCONT.
   void resume() {
     signal("CONT");

@@ -306,6 +306,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Restarts stopped servers, waits until files can be written, and empties `/demo`.
   void reset() {
+    servers().forEach(ClusterNode::resumeIfPaused);
     List<ClusterNode> dead = servers().stream().filter(server -> !server.isAlive()).toList();
     dead.forEach(ClusterNode::start);
     if (!dead.isEmpty()) {

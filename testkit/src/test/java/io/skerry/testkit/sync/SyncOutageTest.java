@@ -104,6 +104,7 @@ class SyncOutageTest {
     Files.move(disk, directory.resolve("lost"));
     Files.move(copy, disk);
     cluster.restart("m1");
+    cluster.awaitLeader(1);
     try (Skerry admin = cluster.connect("admin")) {
       // The feed passes its former position before the folder reconnects.
       for (int i = 0; i < 10; i++) {
