@@ -15,6 +15,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -100,11 +101,14 @@ class SyncOutageTest {
     syncEventually(folder);
     assertTrue(folder.remote().position(before).isPresent(), "a restart is not a rollback");
 
-    cluster.kill("m1");
+    cluster.killAll();
     Files.move(disk, directory.resolve("lost"));
     Files.move(copy, disk);
+    deleteProgressTokens(cluster);
     cluster.restart("m1");
+    STORAGE.forEach(cluster::restart);
     cluster.awaitLeader(1);
+    cluster.awaitStorageNodesUp(STORAGE.size());
     try (Skerry admin = cluster.connect("admin")) {
       // The feed passes its former position before the folder reconnects.
       for (int i = 0; i < 10; i++) {
@@ -114,6 +118,19 @@ class SyncOutageTest {
       assertEquals("late", Files.readString(folder.file("late")));
       assertEquals(4, admin.files().stat(ROOT + "/late").size());
       assertTrue(Files.isDirectory(folder.file("d0")));
+    }
+  }
+
+  /// Leaves the detection to the client: a storage node's token would stop the metadata server.
+  private static void deleteProgressTokens(LocalCluster cluster) throws IOException {
+    for (String node : STORAGE) {
+      try (Stream<Path> paths = Files.walk(cluster.server(node).directory())) {
+        for (Path path : paths.toList()) {
+          if (path.getFileName().toString().startsWith("mark-")) {
+            Files.delete(path);
+          }
+        }
+      }
     }
   }
 
