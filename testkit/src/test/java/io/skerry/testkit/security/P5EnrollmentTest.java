@@ -32,6 +32,7 @@ import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
 import io.skerry.worker.WorkerServer;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -239,8 +240,15 @@ class P5EnrollmentTest {
     return deployment.enroll(role, name, key, List.of());
   }
 
-  private static ServerEnrollment open(Deployment others, Server node) throws IOException {
-    return new ServerEnrollment(others, node, Main::createCluster);
+  /// A process that another test is spawning holds a copy of every socket for a moment, including
+  /// the status port that the previous enrollment has just closed.
+  private static ServerEnrollment open(Deployment others, Server node) {
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .atMost(TIMEOUT)
+        .ignoreException(BindException.class)
+        .until(() -> new ServerEnrollment(others, node, Main::createCluster), _ -> true);
   }
 
   private static String prepare(Deployment others, Server node) throws IOException {
