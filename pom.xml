@@ -23,6 +23,7 @@
     <module>proto/api</module>
     <module>proto/transport</module>
     <module>proto/daemon</module>
+    <module>proto/store</module>
     <module>metadata-server</module>
     <module>storage-node</module>
     <module>client</module>
@@ -54,7 +55,7 @@
     <!-- The layers, and the Skerry modules that a module may depend on directly. The default, which applies to proto
          and the servers, is the strictest. client/pom.xml widens it by directory, and deploy and testkit for
          themselves. Nothing can depend on a new module until it is added to its layer. -->
-    <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon</layer.proto>
+    <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon,io.skerry:skerry-store</layer.proto>
     <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
     <layer.lib>io.skerry:skerry-client,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
     <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-console</layer.services>
@@ -97,6 +98,7 @@
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
+    <version.aws>2.59.7</version.aws>
     <version.axe>4.6.3</version.axe>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
@@ -192,6 +194,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -468,6 +475,42 @@
         <artifactId>zstd-jni</artifactId>
         <version>${version.zstd}</version>
         <classifier>cloud</classifier>
+      </dependency>
+      <dependency>
+        <!-- url-connection-client replaces the excluded HTTP clients. -->
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${version.aws}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${version.aws}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${version.aws}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.cryptools</groupId>

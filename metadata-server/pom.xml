@@ -28,6 +28,10 @@
       <artifactId>skerry-daemon</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-store</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
     </dependency>

@@ -26,6 +26,10 @@
       <artifactId>skerry-daemon</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-store</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
     </dependency>

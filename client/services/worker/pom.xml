@@ -36,6 +36,10 @@
       <artifactId>skerry-daemon</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-store</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
