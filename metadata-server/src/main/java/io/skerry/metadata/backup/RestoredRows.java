@@ -79,6 +79,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case TOKEN, ACCESS_TOKEN -> Optional.empty();
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
+      case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> Optional.empty();
+      case EXTERNAL_STORE, PACK -> Optional.of(row);
       case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY -> Optional.empty();
       case WRITE_DELEGATIONS, USED_INODES -> Optional.empty();
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
@@ -137,7 +139,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
       case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
-      case BACKUP_INTERVAL, BACKUP_KEEP, LAST_BACKUP -> 0;
+      case BACKUP_INTERVAL, BACKUP_KEEP, LAST_BACKUP, STORE, RELOCATIONS -> 0;
       case TRASH, TRASH_TRIMMED, TRASH_EVICTION, RECLAIMING_SPACE -> 0;
       case KEYS_REWRAPPED,
           OLDEST_KEY_VERSION,

@@ -21,7 +21,8 @@ final class BackupRows {
         .setCreatedAtMillis(r.createdAtMillis())
         .setExpiresAtMillis(r.expiresAtMillis())
         .setCreatedBy(r.createdBy())
-        .setComplete(r.complete())
+        .setPhase(r.phase().number())
+        .setStore(r.store())
         .setLocation(r.location())
         .build();
   }
@@ -32,6 +33,8 @@ final class BackupRows {
       row.addPins(
           BackupPinRow.newBuilder()
               .setBackup(pin.backup())
+              .setStore(pin.store())
+              .setRetainsChunks(pin.retainsChunks())
               .setHigh(pin.upTo().high())
               .setLow(pin.upTo().low()));
     }
@@ -52,8 +55,9 @@ final class BackupRows {
         r.getCreatedAtMillis(),
         r.getExpiresAtMillis(),
         r.getCreatedBy(),
-        r.getComplete(),
-        r.getLocation());
+        Backup.Phase.ofNumber(r.getPhase()),
+        r.getLocation(),
+        r.getStore());
   }
 
   static Row pins(BackupPinsRow r) {
@@ -61,7 +65,11 @@ final class BackupRows {
         r.getPinsList().stream()
             .map(
                 pin ->
-                    new BackupPins.Pin(pin.getBackup(), new ChunkId(pin.getHigh(), pin.getLow())))
+                    new BackupPins.Pin(
+                        pin.getBackup(),
+                        new ChunkId(pin.getHigh(), pin.getLow()),
+                        pin.getStore(),
+                        pin.getRetainsChunks()))
             .toList());
   }
 

@@ -15,6 +15,7 @@ import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
+import java.util.List;
 import java.util.Optional;
 
 /// Converts chunk, inline data and compaction rows to and from protobuf.
@@ -25,6 +26,7 @@ final class ChunkRows {
     ChunkRow.Builder row = ChunkRow.newBuilder();
     r.shardSet().ifPresent(shardSet -> row.setShards(message(shardSet)));
     r.partOf().ifPresent(parent -> row.setParentHigh(parent.high()).setParentLow(parent.low()));
+    r.copies().forEach(copy -> row.addCopies(StoreRows.message(copy)));
     return row.setHigh(r.id().high())
         .setLow(r.id().low())
         .setPg(r.pg())
@@ -75,7 +77,10 @@ final class ChunkRows {
             : Optional.of(new ChunkId(r.getParentHigh(), r.getParentLow())),
         r.getHistoryBytes(),
         ChunkSalt.fromBytes(r.getSalt().toByteArray()),
-        CiphertextDigest.fromBytes(r.getCiphertextDigest().toByteArray()));
+        CiphertextDigest.fromBytes(r.getCiphertextDigest().toByteArray()),
+        r.getCopiesCount() == 0
+            ? List.of()
+            : r.getCopiesList().stream().map(StoreRows::copy).toList());
   }
 
   static MessageLite message(InlineBytes r) {

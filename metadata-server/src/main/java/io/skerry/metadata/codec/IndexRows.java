@@ -5,14 +5,23 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.chunk.DerivedRow;
 import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.PackUsage;
+import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.Tier;
+import io.skerry.metadata.model.chunk.TierIndex;
+import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.proto.stored.ErasureIndexRow;
 import io.skerry.proto.stored.MemberBacklogRow;
+import io.skerry.proto.stored.PackUsageRow;
+import io.skerry.proto.stored.PackedChunkRow;
 import io.skerry.proto.stored.PendingDeletionRow;
 import io.skerry.proto.stored.PlacedChunkRow;
 import io.skerry.proto.stored.PlacementGroupTotalRow;
+import io.skerry.proto.stored.TierIndexRow;
+import io.skerry.proto.stored.TierTotalRow;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 
@@ -55,6 +64,10 @@ final class IndexRows {
               .setCorrupt(r.corrupt())
               .setDeletions(r.deletions())
               .build();
+      case TierIndex r -> message(r);
+      case TierTotal r -> message(r);
+      case PackedChunk r -> message(r);
+      case PackUsage r -> message(r);
       case ErasureIndex r ->
           ErasureIndexRow.newBuilder()
               .setStage(r.stage().number())
@@ -64,6 +77,71 @@ final class IndexRows {
               .setLow(r.chunk().low())
               .build();
     };
+  }
+
+  private static MessageLite message(TierIndex r) {
+    return TierIndexRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setLocal(r.tier().local())
+        .addAllStores(r.tier().stores())
+        .setCommittedAtMillis(r.committedAtMillis())
+        .setHigh(r.chunk().high())
+        .setLow(r.chunk().low())
+        .setLength(r.length())
+        .build();
+  }
+
+  private static MessageLite message(TierTotal r) {
+    return TierTotalRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setLocal(r.tier().local())
+        .addAllStores(r.tier().stores())
+        .setChunks(r.chunks())
+        .setBytes(r.bytes())
+        .build();
+  }
+
+  private static MessageLite message(PackedChunk r) {
+    return PackedChunkRow.newBuilder()
+        .setPackHigh(r.pack().high())
+        .setPackLow(r.pack().low())
+        .setHigh(r.chunk().high())
+        .setLow(r.chunk().low())
+        .setBytes(r.bytes())
+        .build();
+  }
+
+  private static MessageLite message(PackUsage r) {
+    return PackUsageRow.newBuilder()
+        .setHigh(r.pack().high())
+        .setLow(r.pack().low())
+        .setBytes(r.bytes())
+        .build();
+  }
+
+  static Row row(TierIndexRow r) {
+    return new TierIndex(
+        r.getNamespace(),
+        new Tier(r.getLocal(), r.getStoresList()),
+        r.getCommittedAtMillis(),
+        new ChunkId(r.getHigh(), r.getLow()),
+        r.getLength());
+  }
+
+  static Row row(TierTotalRow r) {
+    return new TierTotal(
+        r.getNamespace(), new Tier(r.getLocal(), r.getStoresList()), r.getChunks(), r.getBytes());
+  }
+
+  static Row row(PackedChunkRow r) {
+    return new PackedChunk(
+        new ChunkId(r.getPackHigh(), r.getPackLow()),
+        new ChunkId(r.getHigh(), r.getLow()),
+        r.getBytes());
+  }
+
+  static Row row(PackUsageRow r) {
+    return new PackUsage(new ChunkId(r.getHigh(), r.getLow()), r.getBytes());
   }
 
   static Row row(PlacedChunkRow r) {

@@ -16,6 +16,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.VersionPolicy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +35,12 @@ final class NamespaceRows {
                 row.setDataShards(rule.scheme().data())
                     .setParityShards(rule.scheme().parity())
                     .setErasureCodingAfterSeconds(rule.afterSeconds()));
+    r.tiering()
+        .ifPresent(
+            it ->
+                row.setStore(it.store())
+                    .setStoreName(it.storeName())
+                    .setKeepLocalSeconds(it.keepLocal().map(Duration::toSeconds).orElse(-1L)));
     if (!r.roles().equals(Roles.OPEN)) {
       row.setRoles(
           RolesRow.newBuilder()
@@ -110,7 +117,16 @@ final class NamespaceRows {
             r.getSnapshotsWeekly(),
             r.getHistoryMaxBytes(),
             r.getHistoryMaxRows()),
-        new VersionPolicy(r.getVersions(), r.getVersionsMaxAgeSeconds()));
+        new VersionPolicy(r.getVersions(), r.getVersionsMaxAgeSeconds()),
+        tiering(r));
+  }
+
+  private static Optional<Namespace.Tiering> tiering(NamespaceRow r) {
+    Optional<Duration> keepLocal =
+        Optional.of(r.getKeepLocalSeconds()).filter(it -> it >= 0).map(Duration::ofSeconds);
+    return r.getStore() == 0
+        ? Optional.empty()
+        : Optional.of(new Namespace.Tiering(r.getStore(), r.getStoreName(), keepLocal));
   }
 
   private static List<RoleRow> rows(SortedMap<Integer, NamespaceRole> roles) {

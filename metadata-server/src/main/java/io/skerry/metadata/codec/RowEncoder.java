@@ -72,6 +72,8 @@ import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.model.session.UsedInodes;
 import io.skerry.metadata.model.session.WriteDelegations;
+import io.skerry.metadata.model.store.ExternalStore;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.stored.AclEntryRow;
 import io.skerry.proto.stored.AclRow;
 import io.skerry.proto.stored.AllocationRow;
@@ -127,9 +129,19 @@ final class RowEncoder {
       case PENDING_REENCRYPTION -> KeyRows.message((PendingReencryption) row);
       case RETIRED_KEY -> KeyRows.message((RetiredKey) row);
       case COMPACTION_CANDIDATE -> ChunkRows.message((CompactionCandidate) row);
-      case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
+      case PLACED_CHUNK,
+          PLACEMENT_GROUP_TOTAL,
+          PENDING_DELETION,
+          MEMBER_BACKLOG,
+          ERASURE_INDEX,
+          TIER_INDEX,
+          TIER_TOTAL,
+          PACKED_CHUNK,
+          PACK_USAGE ->
           IndexRows.message((DerivedRow) row);
       case GARBAGE -> garbage((Garbage) row);
+      case PACK -> StoreRows.message((Pack) row);
+      case EXTERNAL_STORE -> StoreRows.message((ExternalStore) row);
       case RETAINED_CHUNK -> BackupRows.message((RetainedChunk) row);
       case INLINE_BYTES -> ChunkRows.message((InlineBytes) row);
       case INODE -> inode((Inode) row);

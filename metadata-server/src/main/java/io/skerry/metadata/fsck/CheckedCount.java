@@ -26,6 +26,9 @@ enum CheckedCount {
   FILE_VERSIONS(Subject.NAMESPACE, "records %d file versions, but has %d"),
   DELETED_RESTORE_POINTS(Subject.NAMESPACE, "records %d restore points to reclaim, but has %d"),
   INDEX_ENTRIES(Subject.CHUNK, "has missing or incorrect index entries"),
+  TIER_CHUNKS(Subject.NAMESPACE, "records %d chunks in a tier, but has %d"),
+  TIER_BYTES(Subject.NAMESPACE, "records %d bytes in a tier, but has %d"),
+  PACK_BYTES(Subject.PACK, "records %d bytes in use, but its chunks have %d"),
   PLACED_CHUNKS(Subject.PLACEMENT_GROUP, "records %d chunks, but has %d"),
   PLACED_BYTES(Subject.PLACEMENT_GROUP, "records %d bytes, but has %d"),
   DIGEST(Subject.PLACEMENT_GROUP, "records digest %x, but its chunks have %x"),
@@ -61,6 +64,7 @@ enum CheckedCount {
   private String name(long high, long low) {
     return switch (subject) {
       case CHUNK -> "chunk " + new ChunkId(high, low);
+      case PACK -> "pack " + new ChunkId(high, low);
       case INODE -> FsckContext.describeInode((int) high, new InodeId(low));
       case KEY -> "file key " + low + " of namespace " + high;
       case ACL -> "ACL " + low + " of namespace " + high;
@@ -74,6 +78,7 @@ enum CheckedCount {
   /// The kind of object that a key identifies.
   private enum Subject {
     CHUNK,
+    PACK,
     INODE,
     KEY,
     ACL,

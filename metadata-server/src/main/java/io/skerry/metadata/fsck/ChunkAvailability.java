@@ -59,7 +59,7 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
 
   /// Returns the nodes that have not yet deleted their replica of an erasure-coded chunk.
   private List<Node> formerHolders(Chunk chunk) {
-    return state.get(Garbage.key(chunk.id())).filter(row -> chunk.hasNoReplicas()).stream()
+    return state.get(Garbage.key(chunk.id())).filter(row -> !chunk.hasReplicas()).stream()
         .flatMap(row -> row.nodes().stream())
         .flatMap(id -> state.get(Node.key(id)).stream())
         .filter(node -> !node.isRemoved())

@@ -98,7 +98,7 @@ final class ContentChecks {
       context.require(row.liveBytes() > 0, subject, "is stored inline but is not referenced");
     } else {
       context.require(
-          row.hasNoReplicas() || context.get(PlacementGroup.key(row.pg())).isPresent(),
+          !row.hasReplicas() || context.get(PlacementGroup.key(row.pg())).isPresent(),
           subject,
           "is in placement group " + row.pg() + ", which does not exist");
     }

@@ -6,9 +6,13 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.chunk.DerivedRow;
 import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.PackUsage;
+import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.TierIndex;
+import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.metadata.state.DerivedRows;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -44,6 +48,13 @@ final class IndexChecks {
       case PlacedChunk it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.id()), hash);
       case PendingDeletion it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
       case ErasureIndex it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
+      case TierIndex it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
+      case PackedChunk it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
+      case TierTotal it -> {
+        sum.accept(CheckedCount.TIER_CHUNKS.of(it.namespace(), it.tier().hashCode()), it.chunks());
+        sum.accept(CheckedCount.TIER_BYTES.of(it.namespace(), it.tier().hashCode()), it.bytes());
+      }
+      case PackUsage it -> sum.accept(CheckedCount.PACK_BYTES.of(it.pack()), it.bytes());
       case PlacementGroupTotal it -> {
         sum.accept(CheckedCount.PLACED_CHUNKS.of(it.pg(), 0), it.chunks());
         sum.accept(CheckedCount.PLACED_BYTES.of(it.pg(), 0), it.bytes());

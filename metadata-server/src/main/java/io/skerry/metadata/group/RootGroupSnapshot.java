@@ -23,6 +23,7 @@ import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.security.CaCertificates;
@@ -70,6 +71,7 @@ public final class RootGroupSnapshot {
   private final List<Token> unregisteredTokens;
   private final Map<Integer, MetadataGroup> metadataGroups = new TreeMap<>();
   private final List<Backup> backups;
+  private final Map<Integer, ExternalStore> stores = new TreeMap<>();
   private final List<RetiredKey> retiredKeys;
   private final Optional<ActiveMasterKey> masterKey;
   private final List<JobPause> pauses;
@@ -107,6 +109,7 @@ public final class RootGroupSnapshot {
             state, tokens.stream().filter(it -> it.use().isPresent()).toList());
     all(state, MetadataGroup.all()).forEach(row -> metadataGroups.put(row.number(), row));
     backups = List.copyOf(all(state, Backup.all()));
+    all(state, ExternalStore.all()).forEach(row -> stores.put(row.id(), row));
     revokedTokens = List.copyOf(all(state, RevokedToken.all()));
     revokedTokens.forEach(token -> revokedTokenIds.add(token.id()));
     macRotation = MacSecrets.rotation(state);
@@ -144,6 +147,16 @@ public final class RootGroupSnapshot {
   /// Empty until the first leader has bootstrapped the cluster.
   public Optional<ClusterIdentity> cluster() {
     return cluster;
+  }
+
+  /// Returns the external stores that have not been removed.
+  public List<ExternalStore> stores() {
+    return stores.values().stream().filter(store -> !store.removed()).toList();
+  }
+
+  /// Returns an external store, even if it has been removed.
+  public Optional<ExternalStore> store(int id) {
+    return Optional.ofNullable(stores.get(id));
   }
 
   /// Returns the format level that every server must support.

@@ -78,7 +78,11 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// Number of scheduled backups to keep.
     BACKUP_KEEP(58),
     /// When the last completed backup was started, in epoch milliseconds.
-    LAST_BACKUP(59);
+    LAST_BACKUP(59),
+    /// ID of the last external store.
+    STORE(60),
+    /// Increases whenever chunks of a namespace are evicted, recalled or moved between packs.
+    RELOCATIONS(61);
 
     private final int number;
 

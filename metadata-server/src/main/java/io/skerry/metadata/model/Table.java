@@ -75,7 +75,13 @@ public enum Table {
   MEMBER_BACKLOG(82),
   ERASURE_INDEX(83),
   WRITE_DELEGATIONS(89),
-  USED_INODES(90);
+  USED_INODES(90),
+  EXTERNAL_STORE(91),
+  PACK(92),
+  TIER_INDEX(93),
+  TIER_TOTAL(94),
+  PACKED_CHUNK(95),
+  PACK_USAGE(96);
 
   private static final List<Table> ALL = List.of(values());
 
@@ -105,7 +111,11 @@ public enum Table {
         || this == PLACEMENT_GROUP_TOTAL
         || this == PENDING_DELETION
         || this == MEMBER_BACKLOG
-        || this == ERASURE_INDEX;
+        || this == ERASURE_INDEX
+        || this == TIER_INDEX
+        || this == TIER_TOTAL
+        || this == PACKED_CHUNK
+        || this == PACK_USAGE;
   }
 
   /// Returns the table with this number.

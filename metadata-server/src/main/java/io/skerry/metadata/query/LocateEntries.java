@@ -68,7 +68,7 @@ public record LocateEntries(ListDirectory listing, int maxExtents) {
       add(runs, begin - offset, Optional.empty());
       offset = Math.min(extent.end(), size);
       Chunk chunk = OpenForRead.chunkForReading(state, extent.chunk());
-      if (chunk.hasNoReplicas() && chunk.shardSet().isPresent()) {
+      if (!chunk.hasReplicas() && chunk.shardSet().isPresent()) {
         runs.addAll(inShards(state, chunk, extent.chunkOffset(), offset - begin, blockBytes));
       } else {
         add(runs, offset - begin, Optional.of(chunk));

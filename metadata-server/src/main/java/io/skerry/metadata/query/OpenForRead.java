@@ -83,11 +83,12 @@ public record OpenForRead(
       long layout) {}
 
   /// Returns a value that changes whenever a file's data may have moved without a version change.
-  /// Chunks have no back references to files, so erasure coding changes it for every file in the
-  /// namespace.
+  /// Chunks have no back references to files, so erasure coding and tiering change it for every
+  /// file in the namespace.
   public static long layout(StateReader state, Inode file) {
     long coded = state.counter(Counter.Kind.ERASURE_CODED_BYTES, file.namespace());
-    return file.extras().layout() + (coded << 16);
+    long relocations = state.counter(Counter.Kind.RELOCATIONS, file.namespace());
+    return file.extras().layout() + (coded << 16) + (relocations << 40);
   }
 
   /// Supplies the data of inline chunks.
@@ -152,7 +153,7 @@ public record OpenForRead(
         inlineBytes += inline.put(chunk.id(), bytes) == null ? bytes.encrypted().length : 0;
       }
       List<Chunk> storedChunks =
-          chunk.hasNoReplicas() ? ErasureCodedChunks.shards(state, chunk) : List.of(chunk);
+          chunk.hasReplicas() ? List.of(chunk) : ErasureCodedChunks.shards(state, chunk);
       for (Chunk stored : storedChunks) {
         chunks.put(stored.id(), stored);
         if (!groups.containsKey(stored.pg())) {
@@ -178,7 +179,7 @@ public record OpenForRead(
   /// prevents their deletion.
   static Chunk chunkForReading(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
-    return !chunk.hasNoReplicas() && ErasureCodedChunks.shouldReadShards(state, chunk)
+    return chunk.hasReplicas() && ErasureCodedChunks.shouldReadShards(state, chunk)
         ? chunk.withShards(chunk.shardSet().orElseThrow(), /* keepReplicas= */ false)
         : chunk;
   }

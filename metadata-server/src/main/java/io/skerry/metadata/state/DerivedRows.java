@@ -9,9 +9,14 @@ import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PackUsage;
+import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.StoredCopy;
+import io.skerry.metadata.model.chunk.TierIndex;
+import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayList;
@@ -35,6 +40,8 @@ public final class DerivedRows {
                           node, garbage.pg(), garbage.chunk(), garbage.notBeforeMillis()))
               .toList();
       case PlacedChunk it -> List.of(new PlacementGroupTotal(it.pg(), it.digest(), it.length()));
+      case TierIndex it -> List.of(new TierTotal(it.namespace(), it.tier(), 1, it.length()));
+      case PackedChunk it -> List.of(new PackUsage(it.pack(), it.bytes()));
       case PendingDeletion it -> List.of(new MemberBacklog(it.node(), it.pg(), 0, 0, 1));
       case MissingReplica it ->
           List.of(new MemberBacklog(it.node(), it.pg(), 1, it.reportsCorruption() ? 1 : 0, 0));
@@ -44,10 +51,22 @@ public final class DerivedRows {
 
   private static List<DerivedRow> ofChunk(Chunk chunk) {
     List<DerivedRow> rows = new ArrayList<>();
+    if (chunk.liveBytes() > 0 && !chunk.isInline() && chunk.partOf().isEmpty()) {
+      rows.add(
+          new TierIndex(
+              chunk.namespace(),
+              chunk.tier(),
+              chunk.committedAtMillis(),
+              chunk.id(),
+              chunk.length()));
+    }
+    for (StoredCopy copy : chunk.copies()) {
+      rows.add(new PackedChunk(copy.pack(), chunk.id(), copy.range().length()));
+    }
     if (chunk.shardSet().isPresent()) {
       rows.add(new ErasureIndex(ErasureIndex.Stage.ENCODED, chunk));
     }
-    if (chunk.hasNoReplicas()) {
+    if (!chunk.hasReplicas()) {
       return rows;
     }
     rows.add(
@@ -98,7 +117,17 @@ public final class DerivedRows {
                 old.deletions() + sign * part.deletions());
         store(state, sum, sum.missing() != 0 || sum.deletions() != 0);
       }
-      case PlacedChunk _, PendingDeletion _, ErasureIndex _ -> {
+      case TierTotal part -> {
+        Optional<TierTotal> old = state.get(part.key());
+        long chunks = old.map(TierTotal::chunks).orElse(0L) + sign * part.chunks();
+        long bytes = old.map(TierTotal::bytes).orElse(0L) + sign * part.bytes();
+        store(state, new TierTotal(part.namespace(), part.tier(), chunks, bytes), chunks != 0);
+      }
+      case PackUsage part -> {
+        long bytes = state.get(part.key()).map(PackUsage::bytes).orElse(0L) + sign * part.bytes();
+        store(state, new PackUsage(part.pack(), bytes), bytes != 0);
+      }
+      case PlacedChunk _, PendingDeletion _, ErasureIndex _, TierIndex _, PackedChunk _ -> {
         store(state, row, sign > 0);
         of(row).forEach(part -> apply(state, part, sign));
       }

@@ -224,7 +224,7 @@ public final class StoreView implements View {
   private static boolean collectsTombstones(RowRange<?> range) {
     return switch (range.table()) {
       case DENTRY, SNAPSHOT, HISTORY -> range.prefix().length > 0;
-      case DELETED_RESTORE_POINT, RETAINED_CHUNK, ERASURE_INDEX -> true;
+      case DELETED_RESTORE_POINT, RETAINED_CHUNK, ERASURE_INDEX, TIER_INDEX -> true;
       case PLACED_CHUNK, PENDING_DELETION, MISSING_REPLICA -> true;
       case ALLOCATION -> range.prefix().length == 0;
       default -> false;

@@ -91,6 +91,6 @@ class BackupDirectoryTest {
   }
 
   private static Backup backup(long id) {
-    return new Backup(id, 0, 0, "", true, "m1:/file");
+    return new Backup(id, 0, 0, "", true).withLocation("m1:/file");
   }
 }

@@ -19,12 +19,18 @@ import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.model.chunk.InlineBytes;
 import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PackUsage;
+import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.chunk.Tier;
+import io.skerry.metadata.model.chunk.TierIndex;
+import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.model.cluster.MapVersion;
@@ -81,6 +87,8 @@ import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.model.session.UsedInodes;
 import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
+import io.skerry.metadata.model.store.ExternalStore;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
@@ -96,6 +104,7 @@ import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.PackRange;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.SyncJobStatus;
@@ -290,6 +299,17 @@ public final class SampleRows {
           new BackupPins(
               List.of(new BackupPins.Pin(7, CHUNK), new BackupPins.Pin(8, BackupPins.UNBOUNDED))),
           new RetainedChunk(7, CHUNK),
+          new Backup(8, 1, 2, "admin/admin", Backup.Phase.UPLOADING, "", 3),
+          new BackupPins(List.of(new BackupPins.Pin(8, BackupPins.UNBOUNDED, 3, false))),
+          new ExternalStore(3, "cold", "s3://b/p", "https://s3.example.org", "eu", "a", true),
+          new Pack(CHUNK, 3, 4, Pack.State.SUSPECT, new Pack.Content(9, "ab", "cd"), 5, 6),
+          new Chunk(CHUNK, 3, 21, 2, 12, 4_096, -7, 4_096)
+              .withCopy(new StoredCopy(new PackRange(3, CHUNK, 7, 4_136), true))
+              .asExternal(),
+          new TierIndex(3, new Tier(true, List.of(1, 3)), 1_700_000_000_000L, CHUNK, 4_096),
+          new TierTotal(3, new Tier(false, List.of(3)), 2, 8_192),
+          new PackedChunk(CHUNK, new ChunkId(1, 2), 4_136),
+          new PackUsage(CHUNK, 4_136),
           new FileKey(3, 12, new WrappedKey(1, new byte[] {1, -1, 0}), 8, true),
           new FileKey(3, 13, new WrappedKey(7, new byte[] {2, -1}), 0, false),
           new RetiredKey(3, 2, new byte[] {5, -2}),
@@ -384,7 +404,8 @@ public final class SampleRows {
               "",
               Roles.OPEN,
               new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000),
-              new VersionPolicy(100, 86_400)),
+              new VersionPolicy(100, 86_400),
+              Optional.of(new Namespace.Tiering(3, "cold", Optional.of(Duration.ZERO)))),
           new Node(
               4,
               "s4",

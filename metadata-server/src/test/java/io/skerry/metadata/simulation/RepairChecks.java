@@ -76,7 +76,7 @@ record RepairChecks(
 
   void checkMembersHaveAllChunks() {
     for (Chunk chunk : fixture.store().all(Chunk.class)) {
-      if (chunk.hasNoReplicas()) {
+      if (!chunk.hasReplicas()) {
         continue;
       }
       PlacementGroup group = files.group(chunk.id());

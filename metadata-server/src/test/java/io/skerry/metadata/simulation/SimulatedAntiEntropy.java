@@ -240,7 +240,7 @@ final class SimulatedAntiEntropy {
 
   /// Returns the chunks that nodes store directly: replicated chunks and shards.
   private static List<Chunk> storedChunks(MemoryStore rows) {
-    return rows.all(Chunk.class).stream().filter(chunk -> !chunk.hasNoReplicas()).toList();
+    return rows.all(Chunk.class).stream().filter(Chunk::hasReplicas).toList();
   }
 
   private PlacementGroup group(int pg) {

@@ -28,7 +28,7 @@ final class SimulatedCorruption {
   /// Corrupts a random replica on the node, provided that the data stays recoverable.
   void inject(int node) {
     List<Chunk> chunks =
-        fixture.store().all(Chunk.class).stream().filter(chunk -> !chunk.hasNoReplicas()).toList();
+        fixture.store().all(Chunk.class).stream().filter(Chunk::hasReplicas).toList();
     if (chunks.isEmpty()) {
       return;
     }
@@ -49,11 +49,7 @@ final class SimulatedCorruption {
         Stream.concat(disk.corrupt.stream(), falseReports)
             .filter(
                 chunk ->
-                    fixture
-                        .store()
-                        .get(Chunk.key(chunk))
-                        .filter(row -> !row.hasNoReplicas())
-                        .isPresent())
+                    fixture.store().get(Chunk.key(chunk)).filter(Chunk::hasReplicas).isPresent())
             .map(chunk -> new ReplaceCorruptReplicas.Replica(files.group(chunk).id(), chunk))
             .toList();
     if (!found.isEmpty()) {
@@ -64,7 +60,7 @@ final class SimulatedCorruption {
   /// Returns whether no full member has a corrupt replica of a live chunk.
   boolean isRepaired() {
     return fixture.store().all(Chunk.class).stream()
-        .filter(chunk -> !chunk.hasNoReplicas())
+        .filter(Chunk::hasReplicas)
         .allMatch(
             chunk ->
                 files.group(chunk.id()).fullNodes().stream()

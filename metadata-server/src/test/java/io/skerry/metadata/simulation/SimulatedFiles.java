@@ -99,7 +99,7 @@ final class SimulatedFiles {
   boolean isRecoverableWithout(int node, ChunkId chunk) {
     Optional<Chunk> row = fixture.store().get(Chunk.key(chunk));
     boolean hasReplica =
-        row.filter(Chunk::hasNoReplicas).isEmpty()
+        row.filter(it -> !it.hasReplicas()).isEmpty()
             && group(chunk).members().stream()
                 .filter(member -> member.node() != node && member.state() != State.SURPLUS)
                 .anyMatch(member -> disks.of(member.node()).hasGoodReplica(chunk));

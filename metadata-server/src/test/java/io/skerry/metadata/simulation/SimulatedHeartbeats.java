@@ -155,11 +155,7 @@ final class SimulatedHeartbeats {
   /// P6: a replica may be deleted only if the required number of full members have received the
   /// chunk. They may have lost it since, which the metadata group may not have detected yet.
   private void checkSurplus(Garbage garbage) {
-    if (fixture
-        .store()
-        .get(Chunk.key(garbage.chunk()))
-        .filter(row -> !row.hasNoReplicas())
-        .isEmpty()) {
+    if (fixture.store().get(Chunk.key(garbage.chunk())).filter(Chunk::hasReplicas).isEmpty()) {
       return;
     }
     PlacementGroup group = files.group(garbage.chunk());

@@ -193,7 +193,7 @@ final class StateCheck {
     }
     Set<ChunkId> erasureCoded = new TreeSet<>();
     for (Chunk row : store.all(Chunk.class)) {
-      if (row.hasNoReplicas() && !row.isInline()) {
+      if (!row.hasReplicas() && !row.isInline()) {
         erasureCoded.add(row.id()); // its replicas are garbage or already deleted
         all.add(row.id());
       } else {

@@ -33,7 +33,9 @@ public record ImportBackups(int group, long mapVersion, List<Backup> backups) im
     }
     for (int i = 0; i < pins.size(); i++) {
       boolean inProgress = pins.get(i).upTo().equals(BackupPins.UNBOUNDED);
-      if (pins.get(i).backup() != backups.get(i).id() || inProgress == backups.get(i).complete()) {
+      if (pins.get(i).backup() != backups.get(i).id()
+          || inProgress == backups.get(i).complete()
+          || pins.get(i).retainsChunks() != backups.get(i).retainsChunks()) {
         return true;
       }
     }
@@ -57,7 +59,8 @@ public record ImportBackups(int group, long mapVersion, List<Backup> backups) im
               .filter(it -> it.backup() == backup.id() && !it.upTo().equals(BackupPins.UNBOUNDED))
               .findFirst();
       ChunkId upTo = backup.complete() ? newest : BackupPins.UNBOUNDED;
-      pins.add(pin.orElseGet(() -> new Pin(backup.id(), upTo)));
+      pins.add(
+          pin.orElseGet(() -> new Pin(backup.id(), upTo, backup.store(), backup.retainsChunks())));
     }
     if (!pins.isEmpty()) {
       state.put(new BackupPins(pins));

@@ -57,7 +57,7 @@ public record CommitErasureCoding(
   /// Returns whether the chunk is live, replicated and not yet erasure-coded.
   public static boolean isEligible(Chunk chunk) {
     return chunk.liveBytes() > 0
-        && !chunk.hasNoReplicas()
+        && chunk.hasReplicas()
         && chunk.shardSet().isEmpty()
         && chunk.partOf().isEmpty();
   }
@@ -142,6 +142,7 @@ public record CommitErasureCoding(
             Optional.of(parent.id()),
             0,
             ChunkSalt.NONE,
-            digests.get(shard)));
+            digests.get(shard),
+            List.of()));
   }
 }

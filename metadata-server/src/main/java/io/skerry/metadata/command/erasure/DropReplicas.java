@@ -26,7 +26,7 @@ public record DropReplicas(long notBeforeMillis, List<ChunkId> chunks) implement
   /// Returns whether the chunk has replicas that no backup needs and all its shards are available
   /// (P6).
   public static boolean isDue(StateReader state, Chunk chunk) {
-    if (chunk.shardSet().isEmpty() || chunk.hasNoReplicas()) {
+    if (chunk.shardSet().isEmpty() || !chunk.hasReplicas()) {
       return false;
     }
     RetainedChunk replicas = new RetainedChunk(chunk.shardSet().get().backup(), chunk.id());

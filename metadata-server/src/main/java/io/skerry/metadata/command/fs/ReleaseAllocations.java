@@ -58,7 +58,7 @@ public record ReleaseAllocations(
     state.delete(allocation.key());
     if (allocation.isFileKey()) {
       ChunkReferences.releaseFileKey(state, allocation.namespace(), allocation.chunk().low());
-    } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
+    } else if (allocation.isChunk() && allocation.pg() != Chunk.NO_GROUP) {
       GarbageRows.discard(state, allocation, nowMillis);
     }
   }

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
@@ -64,13 +65,18 @@ public record ReconcileReplicas(
   /// Returns whether the chunk needs no replicas, or the node has left the placement group and
   /// enough members store it.
   private boolean isRedundant(Overlay state, Chunk chunk) {
-    if (chunk.hasNoReplicas()) {
-      // After a restore, the operator may still switch to an earlier backup that needs the
-      // replicas.
-      boolean retained =
-          ErasureCodedChunks.hasBackupReplicas(chunk) && !isCollectable(state, chunk.id());
-      return chunk.isInline() || (!retained && ErasureCodedChunks.allShardsAvailable(state, chunk));
-    }
+    // After a restore, the operator may still switch to an earlier backup that needs the replicas.
+    boolean retained =
+        ErasureCodedChunks.hasBackupReplicas(chunk) && !isCollectable(state, chunk.id());
+    return switch (chunk.location()) {
+      case INLINE -> true;
+      case REPLICAS -> isSurplusReplica(state, chunk);
+      case SHARDS -> !retained && ErasureCodedChunks.allShardsAvailable(state, chunk);
+      case EXTERNAL -> !retained && StoredCopies.hasSoundCopy(state, chunk);
+    };
+  }
+
+  private boolean isSurplusReplica(Overlay state, Chunk chunk) {
     Optional<PlacementGroup> group = state.get(PlacementGroup.key(pg));
     return chunk.pg() == pg
         && group.isPresent()

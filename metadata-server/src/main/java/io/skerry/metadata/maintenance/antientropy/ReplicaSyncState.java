@@ -208,10 +208,10 @@ final class ReplicaSyncState {
     List<ChunkId> unexpected = new ArrayList<>();
     for (ChunkId id : found.unexpected()) {
       Optional<Chunk> chunk = snapshot.rows().get(Chunk.key(id));
-      boolean elsewhere = chunk.filter(row -> row.pg() != pg && !row.hasNoReplicas()).isPresent();
+      boolean elsewhere = chunk.filter(row -> row.pg() != pg && row.hasReplicas()).isPresent();
       boolean onlyForBackups =
           chunk
-              .map(row -> row.hasNoReplicas() && ErasureCodedChunks.hasBackupReplicas(row))
+              .map(row -> !row.hasReplicas() && ErasureCodedChunks.hasBackupReplicas(row))
               .orElse(true);
       boolean older =
           onlyForBackups

@@ -50,6 +50,7 @@ public final class NamespacePurgePlanner {
       case ACL, FILE_KEY, CHUNK, INLINE_BYTES, MISSING_REPLICA, GARBAGE, RETAINED_CHUNK -> false;
       // Removed with the rows from which they are derived.
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, ERASURE_INDEX -> false;
+      case EXTERNAL_STORE, PACK, TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> false;
       case PENDING_DELETION, MEMBER_BACKLOG -> false;
       // Removed with the snapshots and file versions.
       case SNAPSHOT, FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT, SUCCESSOR -> false;

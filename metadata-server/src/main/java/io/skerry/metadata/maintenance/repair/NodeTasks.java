@@ -16,6 +16,7 @@ import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
@@ -191,13 +192,19 @@ public final class NodeTasks {
     if (live.isEmpty()) {
       return true;
     }
-    if (live.get().hasNoReplicas()) {
-      return ErasureCodedChunks.allShardsAvailable(state, live.get());
-    }
-    Optional<PlacementGroup> group = state.get(PlacementGroup.key(live.get().pg()));
+    return switch (live.get().location()) {
+      case INLINE -> true;
+      case REPLICAS -> isSurplusReplica(state, live.get(), node);
+      case SHARDS -> ErasureCodedChunks.allShardsAvailable(state, live.get());
+      case EXTERNAL -> StoredCopies.hasSoundCopy(state, live.get());
+    };
+  }
+
+  private static boolean isSurplusReplica(StateReader state, Chunk chunk, int node) {
+    Optional<PlacementGroup> group = state.get(PlacementGroup.key(chunk.pg()));
     return group.isPresent()
         && group.get().member(node).filter(it -> it.state() != State.SURPLUS).isEmpty()
-        && SweepStep.hasEnoughReplicas(state, group.get(), row.chunk());
+        && SweepStep.hasEnoughReplicas(state, group.get(), chunk.id());
   }
 
   /// Returns whether the node should request more tasks soon. Fetches do not count for a full node,

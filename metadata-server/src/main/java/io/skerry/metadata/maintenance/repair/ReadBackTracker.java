@@ -146,7 +146,7 @@ final class ReadBackTracker {
   private static Optional<List<Copy>> remainingCopies(StateReader state, Chunk chunk) {
     List<Copy> copies = new ArrayList<>();
     for (Chunk part :
-        chunk.hasNoReplicas() ? ErasureCodedChunks.shards(state, chunk) : List.of(chunk)) {
+        chunk.hasReplicas() ? List.of(chunk) : ErasureCodedChunks.shards(state, chunk)) {
       PlacementGroup group = state.get(PlacementGroup.key(part.pg())).orElseThrow();
       if (group.replicas() > 1) {
         continue;

@@ -1,5 +1,6 @@
 package io.skerry.metadata.model.backup;
 
+import io.skerry.metadata.model.EnumNumbers;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -11,20 +12,53 @@ import io.skerry.metadata.model.Table;
 ///
 /// @param id increases with each backup
 /// @param createdBy the principal that took the backup
-/// @param complete whether the backup was read to the end; an incomplete one expires soon
 /// @param location `SERVER:PATH` of the file of a complete scheduled backup; otherwise empty
+/// @param store ID of the external store that holds its metadata and file data; 0 if it contains
+///   only metadata
 public record Backup(
     long id,
     long createdAtMillis,
     long expiresAtMillis,
     String createdBy,
-    boolean complete,
-    String location)
+    Phase phase,
+    String location,
+    int store)
     implements Row {
-  /// Creates a backup without a location.
+  /// The numbers are persisted.
+  public enum Phase {
+    /// Workers are copying the existing chunks to the store. No chunk is retained yet.
+    UPLOADING(2),
+    /// The metadata is being read, and all deleted chunks are retained.
+    SCANNING(0),
+    COMPLETE(1);
+
+    private final int number;
+
+    Phase(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+
+    /// @throws IllegalArgumentException if the number is unknown
+    public static Phase ofNumber(int number) {
+      return EnumNumbers.find(values(), Phase::number, number, "backup phase");
+    }
+  }
+
+  /// Creates a metadata backup without a location.
   public Backup(
       long id, long createdAtMillis, long expiresAtMillis, String createdBy, boolean complete) {
-    this(id, createdAtMillis, expiresAtMillis, createdBy, complete, "");
+    this(
+        id,
+        createdAtMillis,
+        expiresAtMillis,
+        createdBy,
+        complete ? Phase.COMPLETE : Phase.SCANNING,
+        "",
+        0);
   }
 
   public static RowKey<Backup> key(long id) {
@@ -38,11 +72,24 @@ public record Backup(
 
   /// Returns a copy that is marked complete and expires at `untilMillis`.
   public Backup completed(long untilMillis) {
-    return new Backup(id, createdAtMillis, untilMillis, createdBy, true, location);
+    return new Backup(id, createdAtMillis, untilMillis, createdBy, Phase.COMPLETE, location, store);
   }
 
   public Backup withLocation(String file) {
-    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, complete, file);
+    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, phase, file, store);
+  }
+
+  public Backup withPhase(Phase changed) {
+    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, changed, location, store);
+  }
+
+  public boolean complete() {
+    return phase == Phase.COMPLETE;
+  }
+
+  /// Returns whether storage nodes must retain the chunks that it references.
+  public boolean retainsChunks() {
+    return store == 0 || phase == Phase.SCANNING;
   }
 
   /// Returns whether this is a complete backup that the schedule's retention applies to.

@@ -10,25 +10,30 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.PackRange;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A committed chunk and the number of its bytes that are still referenced.
 ///
-/// @param pg the placement group that stores its replicas, or {@link #INLINE} if it has none
-///   because it is inline or stored only as shards
+/// @param pg the placement group that stores its replicas, or {@link #NO_GROUP} if it has none; see
+///   [#location]
 /// @param fileKey ID of the file key that encrypted it
 /// @param length plaintext length in bytes
 /// @param checksum CRC-32C of all encrypted blocks in order
 /// @param liveBytes bytes referenced by extents, counted once per clone; at 0 the chunk becomes
 ///   garbage. For a shard, 1 while its parent chunk is live
-/// @param committedAtMillis commit time; 0 if unknown, which counts as old
+/// @param committedAtMillis time of its commit, or of the last request to recall it; 0 if unknown,
+///   which counts as old
 /// @param shardSet its shards, if it is erasure-coded
 /// @param partOf for a shard, its parent chunk
 /// @param historyBytes the part of `liveBytes` that extents in history rows account for
 /// @param salt the salt of its key; `NONE` for a shard
 /// @param ciphertextDigest computed by its writer; `NONE` for an inline chunk
+/// @param copies its copies in external stores, at most one per store, ordered by store
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -43,10 +48,27 @@ public record Chunk(
     Optional<ChunkId> partOf,
     long historyBytes,
     ChunkSalt salt,
-    CiphertextDigest ciphertextDigest)
+    CiphertextDigest ciphertextDigest,
+    List<StoredCopy> copies)
     implements Row {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
-  public static final int INLINE = 0;
+  public static final int NO_GROUP = 0;
+
+  public Chunk {
+    copies = List.copyOf(copies);
+  }
+
+  /// The first of these places that holds a chunk's data. It may be in later ones too.
+  public enum Location {
+    /// An [InlineBytes] row, and nowhere else.
+    INLINE,
+    /// The members of its placement group.
+    REPLICAS,
+    /// Its [ShardSet].
+    SHARDS,
+    /// Its copies in external stores, which may all be damaged.
+    EXTERNAL
+  }
 
   /// The shards of an erasure-coded chunk: chunks with consecutive IDs, data shards first.
   ///
@@ -95,7 +117,8 @@ public record Chunk(
         partOf,
         0,
         ChunkSalt.NONE,
-        CiphertextDigest.NONE);
+        CiphertextDigest.NONE,
+        List.of());
   }
 
   /// Creates a chunk that is not erasure-coded.
@@ -130,14 +153,41 @@ public record Chunk(
     return RowRange.all(Table.CHUNK);
   }
 
-  /// Returns whether the data is stored in an {@link InlineBytes} row.
-  public boolean isInline() {
-    return pg == INLINE && shardSet.isEmpty();
+  public Location location() {
+    if (pg != NO_GROUP) {
+      return Location.REPLICAS;
+    }
+    if (shardSet.isPresent()) {
+      return Location.SHARDS;
+    }
+    return copies.isEmpty() ? Location.INLINE : Location.EXTERNAL;
   }
 
-  /// Returns whether the chunk is inline or stored only as shards.
-  public boolean hasNoReplicas() {
-    return pg == INLINE;
+  public boolean isInline() {
+    return location() == Location.INLINE;
+  }
+
+  public boolean hasReplicas() {
+    return location() == Location.REPLICAS;
+  }
+
+  public boolean isExternal() {
+    return location() == Location.EXTERNAL;
+  }
+
+  /// Returns the places that hold the chunk, which must not be inline.
+  public Tier tier() {
+    return new Tier(!isExternal(), intactCopies().stream().map(PackRange::store).toList());
+  }
+
+  /// Returns the positions of the copies that are not known to be damaged.
+  public List<PackRange> intactCopies() {
+    return copies.stream().filter(it -> !it.damaged()).map(StoredCopy::range).toList();
+  }
+
+  /// Returns the copy in an external store, even if it is damaged.
+  public Optional<StoredCopy> copyIn(int store) {
+    return copies.stream().filter(it -> it.store() == store).findFirst();
   }
 
   /// Returns the chunk's contribution to an anti-entropy digest.
@@ -160,59 +210,103 @@ public record Chunk(
   }
 
   public Chunk withReferences(long changed, long changedHistory) {
-    return new Chunk(
-        id,
-        namespace,
-        pg,
-        epoch,
-        fileKey,
-        length,
-        checksum,
-        changed,
-        committedAtMillis,
-        shardSet,
-        partOf,
-        changedHistory,
-        salt,
-        ciphertextDigest);
+    Copy copy = new Copy();
+    copy.liveBytes = changed;
+    copy.historyBytes = changedHistory;
+    return copy.build();
   }
 
   public Chunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
-    return new Chunk(
-        id,
-        namespace,
-        pg,
-        epoch,
-        fileKey,
-        length,
-        checksum,
-        liveBytes,
-        committedAtMillis,
-        shardSet,
-        partOf,
-        historyBytes,
-        changedSalt,
-        changedDigest);
+    Copy copy = new Copy();
+    copy.salt = changedSalt;
+    copy.ciphertextDigest = changedDigest;
+    return copy.build();
   }
 
-  /// Returns an erasure-coded copy of this row.
+  public Chunk withCommitTime(long millis) {
+    Copy copy = new Copy();
+    copy.committedAtMillis = millis;
+    return copy.build();
+  }
+
+  /// Returns this row with shards.
   ///
   /// @param keepReplicas whether storage nodes continue to store the full replicas
   public Chunk withShards(ShardSet shards, boolean keepReplicas) {
-    return new Chunk(
-        id,
-        namespace,
-        keepReplicas ? pg : INLINE,
-        epoch,
-        fileKey,
-        length,
-        checksum,
-        liveBytes,
-        committedAtMillis,
-        Optional.of(shards),
-        partOf,
-        historyBytes,
-        salt,
-        ciphertextDigest);
+    Copy copy = new Copy();
+    copy.pg = keepReplicas ? pg : NO_GROUP;
+    copy.shardSet = Optional.of(shards);
+    return copy.build();
+  }
+
+  /// Returns this row with replicas in a placement group.
+  public Chunk withReplicas(PlacementGroup group) {
+    Copy copy = new Copy();
+    copy.pg = group.id();
+    copy.epoch = group.epoch();
+    return copy.build();
+  }
+
+  /// Returns this row without replicas and shards.
+  ///
+  /// @throws IllegalStateException if it has no copy in an external store
+  public Chunk asExternal() {
+    Copy copy = new Copy();
+    copy.pg = NO_GROUP;
+    copy.shardSet = Optional.empty();
+    return copy.build();
+  }
+
+  /// Returns this row with a copy, which replaces any other in the same store.
+  public Chunk withCopy(StoredCopy added) {
+    return withCopies(
+        Stream.concat(copies.stream().filter(it -> it.store() != added.store()), Stream.of(added))
+            .sorted(Comparator.comparingInt(StoredCopy::store))
+            .toList());
+  }
+
+  /// @param changed ordered by store
+  /// @throws IllegalStateException if no location would remain, or the chunk is inline
+  public Chunk withCopies(List<StoredCopy> changed) {
+    Copy copy = new Copy();
+    copy.copies = changed;
+    return copy.build();
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    int pg = pg();
+    int epoch = epoch();
+    long liveBytes = liveBytes();
+    long committedAtMillis = committedAtMillis();
+    Optional<ShardSet> shardSet = shardSet();
+    long historyBytes = historyBytes();
+    ChunkSalt salt = salt();
+    CiphertextDigest ciphertextDigest = ciphertextDigest();
+    List<StoredCopy> copies = copies();
+
+    Chunk build() {
+      Chunk built =
+          new Chunk(
+              id,
+              namespace,
+              pg,
+              epoch,
+              fileKey,
+              length,
+              checksum,
+              liveBytes,
+              committedAtMillis,
+              shardSet,
+              partOf,
+              historyBytes,
+              salt,
+              ciphertextDigest,
+              copies);
+      if (built.isInline() != isInline()) {
+        throw new IllegalStateException("chunk " + id + " would lose its location");
+      }
+      return built;
+    }
   }
 }

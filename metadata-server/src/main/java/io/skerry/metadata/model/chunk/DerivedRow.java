@@ -5,4 +5,12 @@ import io.skerry.metadata.model.Row;
 /// An index entry or total that follows from chunk, garbage and missing-replica rows. The overlay
 /// maintains these rows; commands only read them (ADR 0046).
 public sealed interface DerivedRow extends Row
-    permits ErasureIndex, MemberBacklog, PendingDeletion, PlacedChunk, PlacementGroupTotal {}
+    permits ErasureIndex,
+        MemberBacklog,
+        PendingDeletion,
+        PlacedChunk,
+        PlacementGroupTotal,
+        PackUsage,
+        PackedChunk,
+        TierIndex,
+        TierTotal {}

@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.VersionPolicy;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.Optional;
 /// @param roles access roles of users and user groups
 /// @param history the snapshot schedule and history limits
 /// @param versions the retention of file versions
+/// @param tiering empty if chunks are not copied to an external store
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -44,7 +46,8 @@ public record Namespace(
     String leaderSite,
     Roles roles,
     HistoryPolicy history,
-    VersionPolicy versions)
+    VersionPolicy versions,
+    Optional<Tiering> tiering)
     implements Row {
 
   /// Creates a namespace without a quota or trash.
@@ -73,7 +76,8 @@ public record Namespace(
         "",
         Roles.OPEN,
         HistoryPolicy.NONE,
-        VersionPolicy.DISABLED);
+        VersionPolicy.DISABLED,
+        Optional.empty());
   }
 
   /// The storage policy for file data.
@@ -205,6 +209,11 @@ public record Namespace(
   /// @param afterSeconds minimum age of a chunk
   public record ErasureRule(ErasureScheme scheme, long afterSeconds) {}
 
+  /// The external store that chunks are copied to.
+  ///
+  /// @param keepLocal age at which chunks lose their replicas and shards; empty if they never do
+  public record Tiering(int store, String storeName, Optional<Duration> keepLocal) {}
+
   /// Usage limits, where 0 means unlimited.
   ///
   /// @param bytes logical data size, excluding holes
@@ -256,6 +265,12 @@ public record Namespace(
   public Namespace withVersions(VersionPolicy changed) {
     Copy copy = new Copy();
     copy.versions = changed;
+    return copy.build();
+  }
+
+  public Namespace withTiering(Optional<Tiering> changed) {
+    Copy copy = new Copy();
+    copy.tiering = changed;
     return copy.build();
   }
 
@@ -321,6 +336,7 @@ public record Namespace(
         && roles.equals(n.roles)
         && history.equals(n.history)
         && versions.equals(n.versions)
+        && tiering.equals(n.tiering)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -345,6 +361,7 @@ public record Namespace(
     Roles roles = roles();
     HistoryPolicy history = history();
     VersionPolicy versions = versions();
+    Optional<Tiering> tiering = tiering();
 
     Namespace build() {
       return new Namespace(
@@ -362,7 +379,8 @@ public record Namespace(
           leaderSite,
           roles,
           history,
-          versions);
+          versions,
+          tiering);
     }
   }
 }

@@ -58,7 +58,7 @@ final class LocatedPage {
   }
 
   private List<Integer> nodes(Chunk chunk) {
-    if (chunk.hasNoReplicas()) {
+    if (!chunk.hasReplicas()) {
       return List.of();
     }
     PlacementGroup group =

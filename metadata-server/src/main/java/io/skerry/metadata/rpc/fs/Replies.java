@@ -153,10 +153,10 @@ public final class Replies {
     for (Chunk chunk : content.chunks()) {
       chunks.put(chunk.id(), chunk);
       reply.addGrants(
-          chunk.hasNoReplicas()
+          !chunk.hasReplicas()
               ? grantWithoutReplicas(chunk.id(), ChunkOperation.READ)
               : readGrant(chunk, caller, requireRow(groups.get(chunk.pg()), chunk), rows));
-      if (chunk.hasNoReplicas()) {
+      if (!chunk.hasReplicas()) {
         chunk.shardSet().ifPresent(coded -> reply.addErasureCodedChunks(coded(chunk, coded)));
       }
     }
@@ -186,7 +186,7 @@ public final class Replies {
   private static ChunkGrant grantWithoutReplicas(ChunkId chunk, ChunkOperation operation) {
     return ChunkGrant.newBuilder()
         .setChunk(RequestMapper.chunk(chunk))
-        .setPg(Chunk.INLINE)
+        .setPg(Chunk.NO_GROUP)
         .setOperation(operation.number())
         .build();
   }
@@ -277,7 +277,7 @@ public final class Replies {
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     for (ChunkId id : chunks) {
       // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
-      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> !row.hasNoReplicas());
+      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(Chunk::hasReplicas);
       Optional<Garbage> garbage = state.get(Garbage.key(id));
       Optional<PlacementGroup> found =
           chunk
@@ -343,7 +343,7 @@ public final class Replies {
       Optional<Allocation> allocation = state.get(Allocation.key(writer.session(), chunk));
       Optional<PlacementGroup> group =
           allocation.flatMap(row -> state.get(PlacementGroup.key(row.pg())));
-      if (allocation.filter(row -> row.pg() == Chunk.INLINE).isPresent()) {
+      if (allocation.filter(row -> row.pg() == Chunk.NO_GROUP).isPresent()) {
         issued.add(grantWithoutReplicas(chunk, access.operation()));
       } else if (group.isPresent()) {
         groups.put(group.get().id(), group.get());

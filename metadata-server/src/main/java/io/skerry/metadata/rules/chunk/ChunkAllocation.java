@@ -70,7 +70,7 @@ public final class ChunkAllocation {
       }
       long counter = state.next(Counter.Kind.CHUNK, 0);
       ChunkId chunk = ChunkId.of(cluster.incarnation(), namespaceRow.group(), counter);
-      int pg = group.map(PlacementGroup::id).orElse(Chunk.INLINE);
+      int pg = group.map(PlacementGroup::id).orElse(Chunk.NO_GROUP);
       int epoch = group.map(PlacementGroup::epoch).orElse(0);
       state.put(
           new Allocation(

@@ -18,7 +18,7 @@ public final class ErasureCodedChunks {
 
   /// Schedules the deletion of all replicas and shards of a chunk.
   public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
-    if (!chunk.hasNoReplicas()) {
+    if (chunk.hasReplicas()) {
       GarbageRows.discard(state, chunk, notBeforeMillis);
     }
     for (Chunk shard : shards(state, chunk)) {
@@ -62,9 +62,10 @@ public final class ErasureCodedChunks {
         .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
   }
 
-  /// Returns whether the replicas were retained for a backup that predates the shards.
+  /// Returns whether a backup that predates the shards or the external copy may need the replicas.
   public static boolean hasBackupReplicas(Chunk chunk) {
-    return chunk.shardSet().filter(shardSet -> shardSet.backup() != 0).isPresent();
+    return chunk.isExternal()
+        || chunk.shardSet().filter(shardSet -> shardSet.backup() != 0).isPresent();
   }
 
   /// Returns whether a shard can be reconstructed from the other shards.

@@ -72,6 +72,9 @@ public record RewriteRedundancy(Namespace.Policy policy, int losses) {
 
   /// Counts only replicas on nodes that are up, so that compaction continues during an outage.
   private static int tolerated(StateReader state, Namespace.Policy policy, Chunk chunk) {
+    if (chunk.isExternal()) {
+      return target(policy, chunk);
+    }
     if (chunk.shardSet().isPresent()) {
       return chunk.shardSet().get().scheme().parity();
     }

@@ -14,6 +14,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -63,7 +64,7 @@ public record ChunkCommitter(
     new InlineCheck(state, policy).verify(chunk, inline, fileBytes);
     state.put(new InlineBytes(chunk.chunk(), inline.encrypted()));
     state.add(Counter.Kind.INLINE_BYTES, 0, chunk.length());
-    return row(chunk, Chunk.INLINE, 0, inline.checksum());
+    return row(chunk, Chunk.NO_GROUP, 0, inline.checksum());
   }
 
   private Chunk row(NewChunk chunk, int pg, int epoch, int checksum) {
@@ -82,7 +83,8 @@ public record ChunkCommitter(
         Optional.empty(),
         0,
         chunk.salt(),
-        chunk.ciphertextDigest());
+        chunk.ciphertextDigest(),
+        List.of());
   }
 
   public static RejectedException notAllocated(ChunkId chunk) {

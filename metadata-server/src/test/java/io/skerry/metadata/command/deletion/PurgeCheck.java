@@ -46,6 +46,7 @@ public final class PurgeCheck {
           Table.MISSING_REPLICA,
           Table.BACKUP_PINS,
           Table.RETAINED_CHUNK,
+          Table.PACK,
           Table.DELETED_NAMESPACE);
 
   private final MemoryStore store;

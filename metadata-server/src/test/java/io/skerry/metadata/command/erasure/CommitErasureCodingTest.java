@@ -4,6 +4,7 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,7 +98,7 @@ class CommitErasureCodingTest {
   void replicasAreDeletedOnlyWhileAllShardsAreAvailable() {
     List<ChunkId> shards = encode();
     assertEquals(shards, row(chunk.id()).orElseThrow().shardSet().orElseThrow().shards());
-    assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
+    assertFalse(row(chunk.id()).orElseThrow().hasReplicas());
     assertEquals(List.of(chunk.id()), deletes(2).stream().map(Garbage::chunk).toList());
 
     Node four = fixture.store().get(Node.key(4)).orElseThrow();
@@ -167,7 +168,7 @@ class CommitErasureCodingTest {
 
     importBackups(new Backup(4, 6, 1 << 30, "admin", true)); // This backup references the shards.
     assertEquals(1, dropReplicas());
-    assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
+    assertFalse(row(chunk.id()).orElseThrow().hasReplicas());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
   }
 
@@ -175,8 +176,8 @@ class CommitErasureCodingTest {
   void retainedReplicasServeReadsWhileShardsAreMissing() throws Exception {
     importBackups(new Backup(3, 5, 1 << 30, "admin", true));
     List<ChunkId> shards = encode();
-    assertTrue(
-        open().chunks().getFirst().hasNoReplicas(),
+    assertFalse(
+        open().chunks().getFirst().hasReplicas(),
         "readers must not rely on replicas that can be deleted at any time");
     change(new Change.Put(new MissingReplica(4, 13, shards.get(2), true)));
     change(new Change.Put(new MissingReplica(2, 12, shards.get(1), true)));
