@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -28,9 +29,14 @@ public record ReleaseRetainedChunks(long nowMillis, List<RetainedChunk> chunks) 
       if (state.get(retained.key()).isPresent() && !pins.retains(retained)) {
         Chunk chunk = state.get(Chunk.key(retained.chunk())).orElseThrow();
         state.delete(retained.key());
-        state.delete(chunk.key());
         state.add(Counter.Kind.RETAINED_BYTES, 0, -chunk.length());
-        ErasureCodedChunks.discard(state, chunk, nowMillis + state.leases().ttlMillis());
+        long notBeforeMillis = nowMillis + state.leases().ttlMillis();
+        if (retained.newestBackup() == RetainedChunk.FOR_READERS) {
+          state.delete(chunk.key());
+          ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
+        } else {
+          ChunkReferences.delete(state, chunk, notBeforeMillis);
+        }
         released++;
       }
     }

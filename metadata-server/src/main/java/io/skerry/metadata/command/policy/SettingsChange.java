@@ -6,6 +6,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
@@ -54,7 +55,8 @@ final class SettingsChange {
   void apply(Namespace namespace, NamespaceSettings current) throws RejectedException {
     Namespace updated;
     try {
-      updated = StoredSettings.write(namespace, current.updatedBy(changes));
+      NamespaceSettings settings = current.updatedBy(changes);
+      updated = StoredSettings.write(namespace, settings, findStore(settings));
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
@@ -71,6 +73,19 @@ final class SettingsChange {
     }
     SiteRules.requireCompatiblePolicy(state, updated.policy());
     state.put(updated);
+  }
+
+  private Optional<ExternalStore> findStore(NamespaceSettings settings) throws RejectedException {
+    Optional<String> name = settings.get(NamespaceSetting.STORE);
+    Optional<ExternalStore> store =
+        state.scanAll(ExternalStore.all()).stream()
+            .filter(it -> !it.removed() && name.equals(Optional.of(it.name())))
+            .findFirst();
+    if (name.isPresent() && store.isEmpty()) {
+      throw invalid(
+          "No store is named " + name.get() + "; see skerry store list and skerry store add");
+    }
+    return store;
   }
 
   private static void requireEncodable(Namespace.Policy policy, ErasureScheme scheme)

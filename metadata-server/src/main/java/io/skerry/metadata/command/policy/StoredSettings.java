@@ -7,6 +7,7 @@ import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING_AFTER;
 import static io.skerry.proto.settings.NamespaceSetting.HISTORY_BYTES;
 import static io.skerry.proto.settings.NamespaceSetting.HISTORY_ROWS;
 import static io.skerry.proto.settings.NamespaceSetting.INLINE_THRESHOLD;
+import static io.skerry.proto.settings.NamespaceSetting.KEEP_LOCAL;
 import static io.skerry.proto.settings.NamespaceSetting.LEADER_SITE;
 import static io.skerry.proto.settings.NamespaceSetting.MIN_REPLICAS;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
@@ -16,6 +17,7 @@ import static io.skerry.proto.settings.NamespaceSetting.SITES;
 import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_DAILY;
 import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_HOURLY;
 import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_WEEKLY;
+import static io.skerry.proto.settings.NamespaceSetting.STORE;
 import static io.skerry.proto.settings.NamespaceSetting.TRASH;
 import static io.skerry.proto.settings.NamespaceSetting.VERSIONS;
 import static io.skerry.proto.settings.NamespaceSetting.VERSIONS_MAX_AGE;
@@ -24,6 +26,7 @@ import static io.skerry.proto.settings.NamespaceSetting.VOTERS;
 import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.VersionPolicy;
@@ -50,6 +53,8 @@ public final class StoredSettings {
             erasure
                 .map(it -> Duration.ofSeconds(it.afterSeconds()))
                 .orElse(ERASURE_CODING_AFTER.defaultValue()))
+        .with(STORE, row.tiering().map(Namespace.Tiering::storeName))
+        .with(KEEP_LOCAL, row.tiering().flatMap(Namespace.Tiering::keepLocal))
         .with(COMPRESSION, policy.compression())
         .with(INLINE_THRESHOLD, policy.inlineBytes())
         .with(TRASH, Duration.ofSeconds(row.trashSeconds()))
@@ -67,7 +72,9 @@ public final class StoredSettings {
   }
 
   /// Returns the row with these settings, except for the voters.
-  static Namespace write(Namespace row, NamespaceSettings settings) {
+  ///
+  /// @param store the external store that the settings name
+  static Namespace write(Namespace row, NamespaceSettings settings, Optional<ExternalStore> store) {
     Namespace replicated =
         settings.get(SITES).isUnconstrained()
             ? row.withReplicas(settings.get(REPLICAS), settings.get(MIN_REPLICAS))
@@ -76,6 +83,8 @@ public final class StoredSettings {
     return replicated
         .withAsyncSites(settings.get(ASYNC_SITES))
         .withErasureRule(settings.get(ERASURE_CODING).map(it -> new ErasureRule(it, erasureAge)))
+        .withTiering(
+            store.map(it -> new Namespace.Tiering(it.id(), it.name(), settings.get(KEEP_LOCAL))))
         .withCompression(settings.get(COMPRESSION))
         .withInlineBytes(settings.get(INLINE_THRESHOLD))
         .withTrashSeconds(settings.get(TRASH).toSeconds())

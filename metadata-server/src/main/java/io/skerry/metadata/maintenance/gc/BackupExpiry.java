@@ -123,7 +123,7 @@ public final class BackupExpiry {
       if (done) {
         return List.of();
       }
-      RowRange<RetainedChunk> all = RetainedChunk.all();
+      RowRange<RetainedChunk> all = RetainedChunk.since(RetainedChunk.FOR_READERS + 1);
       List<RetainedChunk> page = view.scan(cursor.map(all::after).orElse(all), PAGE_SIZE);
       done = page.size() < PAGE_SIZE;
       if (!page.isEmpty()) {

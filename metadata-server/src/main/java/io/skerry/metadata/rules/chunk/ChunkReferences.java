@@ -79,11 +79,21 @@ public final class ChunkReferences {
       state.delete(InlineBytes.key(chunk.id()));
       state.add(Counter.Kind.INLINE_BYTES, 0, -chunk.length());
     } else if (!retainForBackup(state, chunk)) {
-      state.delete(chunk.key());
-      ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
+      delete(state, chunk, notBeforeMillis);
     }
     adjustKeyReferences(state, chunk.namespace(), chunk.fileKey(), -1);
     ReencryptionQueue.of(state, chunk.namespace()).ifPresent(queue -> queue.recordDeleted(chunk));
+  }
+
+  /// Deletes an unreferenced chunk that no backup needs. A garbage row does not locate a copy in an
+  /// external store, so the row of such a chunk stays until its readers have finished.
+  public static void delete(Overlay state, Chunk dead, long notBeforeMillis) {
+    if (StoredCopies.isOnlyInStores(state, dead)) {
+      keepUnreferenced(state, dead.withCommitTime(notBeforeMillis), RetainedChunk.FOR_READERS);
+    } else {
+      state.delete(dead.key());
+      ErasureCodedChunks.discard(state, dead, notBeforeMillis);
+    }
   }
 
   /// Adjusts a key's chunk count and deletes the key if no chunk or file references it.
@@ -122,10 +132,14 @@ public final class ChunkReferences {
     if (pins.filter(row -> row.covers(dead.id())).isEmpty()) {
       return false;
     }
+    keepUnreferenced(state, dead, pins.get().newest());
+    return true;
+  }
+
+  private static void keepUnreferenced(Overlay state, Chunk dead, long newestBackup) {
     state.put(dead.withLiveBytes(0));
     ErasureCodedChunks.shards(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
-    state.put(new RetainedChunk(pins.get().newest(), dead.id()));
+    state.put(new RetainedChunk(newestBackup, dead.id()));
     state.add(Counter.Kind.RETAINED_BYTES, 0, dead.length());
-    return true;
   }
 }

@@ -57,9 +57,15 @@ public final class ErasureCodedChunks {
   }
 
   private static boolean isAvailable(StateReader state, Chunk chunk) {
+    return availableReplicas(state, chunk) > 0;
+  }
+
+  /// Returns the number of nodes that are up and can be relied on to store the chunk.
+  public static long availableReplicas(StateReader state, Chunk chunk) {
     return holders(state, chunk).stream()
         .filter(node -> !mayLackChunks(state, chunk.pg(), node))
-        .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
+        .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
+        .count();
   }
 
   /// Returns whether a backup that predates the shards or the external copy may need the replicas.

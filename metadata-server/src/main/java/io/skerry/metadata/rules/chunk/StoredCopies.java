@@ -1,14 +1,18 @@
 package io.skerry.metadata.rules.chunk;
 
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.PackedChunk;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackRange;
 import java.util.List;
 
-/// Availability checks for the copies of chunks in external stores.
+/// Rules for the copies of chunks in external stores (ADR 0048).
 public final class StoredCopies {
   private StoredCopies() {}
 
@@ -30,5 +34,57 @@ public final class StoredCopies {
     return state.scanAll(PackedChunk.of(pack)).stream()
         .map(entry -> state.get(Chunk.key(entry.chunk())).orElseThrow())
         .toList();
+  }
+
+  /// Returns whether reading a chunk depends on an external store.
+  public static boolean isOnlyInStores(StateReader state, Chunk chunk) {
+    return chunk.isExternal()
+        || (!chunk.copies().isEmpty()
+            && chunk.shardSet().isEmpty()
+            && ErasureCodedChunks.holders(state, chunk).isEmpty());
+  }
+
+  /// Returns whether the namespace's policy keeps a chunk on storage nodes.
+  public static boolean belongsOnNodes(Namespace namespace, Chunk chunk, long nowMillis) {
+    return chunk.committedAtMillis() > evictionCutoffMillis(namespace, nowMillis);
+  }
+
+  /// Returns the commit time up to which the chunks of a namespace are evicted; negative if none
+  /// is.
+  public static long evictionCutoffMillis(Namespace namespace, long nowMillis) {
+    return namespace
+        .tiering()
+        .flatMap(Namespace.Tiering::keepLocal)
+        .map(age -> nowMillis - age.toMillis())
+        .orElse(-1L);
+  }
+
+  /// Returns whether a pack is in the store that its namespace's `store` setting names.
+  public static boolean isTieringStore(StateReader state, Pack pack) {
+    return state
+        .get(Namespace.key(pack.namespace()))
+        .flatMap(Namespace::tiering)
+        .filter(it -> it.store() == pack.store())
+        .isPresent();
+  }
+
+  /// Returns whether tiering or backups need the copies in a pack.
+  public static boolean isWanted(StateReader state, Pack pack) {
+    return pins(state).usesStore(pack.store()) || isTieringStore(state, pack);
+  }
+
+  public static BackupPins pins(StateReader state) {
+    return state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE);
+  }
+
+  /// Writes a chunk whose locations may have changed, and makes readers reload them.
+  public static void update(Overlay state, Chunk before, Chunk after) {
+    if (after.equals(before)) {
+      return;
+    }
+    state.put(after);
+    if (after.liveBytes() > 0 && (before.isExternal() || after.isExternal())) {
+      state.add(Counter.Kind.RELOCATIONS, after.namespace(), 1);
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -92,7 +93,7 @@ class UpdateNamespaceTest {
                     erasure-coding-after=90m compression=none inline-threshold=1025 trash=7d
                     quota-bytes=1536M quota-inodes=99 snapshots-hourly=1 snapshots-daily=2
                     snapshots-weekly=3 versions=5 versions-max-age=9d history-bytes=2G
-                    history-rows=5000 leader-site=a voters=x,y,z
+                    history-rows=5000 leader-site=a voters=x,y,z store=cold keep-local=0s
                     """
                         .strip()
                         .split("\\s+", -1))
@@ -101,7 +102,8 @@ class UpdateNamespaceTest {
     for (NamespaceSetting<?> setting : NamespaceSetting.all()) {
       assertNotEquals(setting.defaultValue(), changed.get(setting), "change " + setting + " above");
     }
-    Namespace row = StoredSettings.write(demo(), changed);
+    var store = new ExternalStore(1, "cold", "file:/mnt/cold", "", "", "", false);
+    Namespace row = StoredSettings.write(demo(), changed, Optional.of(store));
     Namespace decoded = (Namespace) RowCodec.decode(Table.NAMESPACE, RowCodec.encode(row));
     MetadataGroup group = new MetadataGroup(1, List.of(), changed.get(NamespaceSetting.VOTERS));
     assertEquals(changed, StoredSettings.read(decoded, group));

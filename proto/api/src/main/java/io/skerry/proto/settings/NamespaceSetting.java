@@ -90,6 +90,25 @@ public final class NamespaceSetting<T> {
           "Age at which a chunk is encoded.",
           Optional.of(ERASURE_CODING));
 
+  /// The name of the external store that chunks are copied to; empty disables tiering.
+  public static final NamespaceSetting<Optional<String>> STORE =
+      new NamespaceSetting<>(
+          "store",
+          SettingType.optional("STORE", "store", Optional::of),
+          Optional.empty(),
+          "Copy existing and new data to this external store, even if it is outside the namespace's"
+              + " sites. With none, all data returns to the storage nodes. See: skerry store.");
+
+  /// The age at which a chunk that is in the [#STORE] loses its replicas; empty if it keeps them.
+  public static final NamespaceSetting<Optional<Duration>> KEEP_LOCAL =
+      new NamespaceSetting<>(
+          "keep-local",
+          SettingType.duration().orEmpty("forever"),
+          Optional.empty(),
+          "Age at which data that is in the store is deleted from the storage nodes. It stays"
+              + " readable.",
+          Optional.of(STORE));
+
   /// The compression of new data.
   public static final NamespaceSetting<Compression> COMPRESSION =
       new NamespaceSetting<>(

@@ -129,6 +129,18 @@ record SettingType<T>(
         check);
   }
 
+  /// Makes the value optional, with a word for its absence.
+  SettingType<Optional<T>> orEmpty(String word) {
+    return new SettingType<Optional<T>>(
+            syntax,
+            choices,
+            Optional.empty(),
+            parser.andThen(Optional::of),
+            value -> formatter.apply(value.orElseThrow()),
+            value -> value.ifPresent(check))
+        .or(word, Optional.empty());
+  }
+
   /// Restricts the valid values.
   ///
   /// @param rule completes a sentence that starts with the name of the setting
