@@ -7,6 +7,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +23,14 @@ public final class BackupFile implements AutoCloseable {
   /// Exceeds the size of any part that a server writes.
   private static final int MAX_PART_BYTES = 64 << 20;
 
-  private final Path file;
+  private final String name;
   private final DataInputStream in;
   private final BackupHeader header;
   private final BackupCipher cipher;
   private long partNumber;
 
-  private BackupFile(Path file, DataInputStream in, KeyStore masterKeys) throws IOException {
-    this.file = file;
+  private BackupFile(String name, DataInputStream in, KeyStore masterKeys) throws IOException {
+    this.name = name;
     this.in = in;
     byte[] first = readPart();
     try {
@@ -53,11 +54,19 @@ public final class BackupFile implements AutoCloseable {
     if (!Files.isRegularFile(file)) {
       throw new IOException("backup " + file + " not found");
     }
-    DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+    return open(
+        file.toString(),
+        new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES),
+        masterKeys);
+  }
+
+  /// @param name identifies the backup in error messages
+  /// @param parts closed with the backup, or if it cannot be opened
+  static BackupFile open(String name, InputStream parts, KeyStore masterKeys) throws IOException {
+    DataInputStream in = new DataInputStream(parts);
     boolean opened = false;
     try {
-      BackupFile backup = new BackupFile(file, in, masterKeys);
+      BackupFile backup = new BackupFile(name, in, masterKeys);
       opened = true;
       return backup;
     } finally {
@@ -90,7 +99,7 @@ public final class BackupFile implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(LogEntryCodec.decode(ByteBuffer.wrap(plaintext)));
+      return Optional.of(LogEntryCodec.decode(ByteBuffer.wrap(PartCompression.expand(plaintext))));
     } catch (CodecException e) {
       throw invalidBackup("part " + partNumber + " cannot be read by this version", e);
     }
@@ -113,7 +122,7 @@ public final class BackupFile implements AutoCloseable {
   }
 
   private IOException invalidBackup(String reason, Exception cause) {
-    return new IOException("backup " + file + ": " + reason + "; nothing was restored", cause);
+    return new InvalidBackupException(name, reason, cause);
   }
 
   @Override

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Scans a consistent view of each metadata group and produces the parts of a backup: the header,
-/// log entries that put the rows, and an empty terminating part. Buffers one part at a time. Not
-/// thread-safe.
+/// compressed log entries that put the rows, and an empty terminating part. Buffers one part at a
+/// time. Not thread-safe.
 public final class BackupScan implements AutoCloseable {
   private static final List<Table> TABLES =
       Stream.of(Table.values()).filter(table -> !table.isDerived()).toList();
@@ -31,7 +31,7 @@ public final class BackupScan implements AutoCloseable {
   /// Scan limit for tables with large rows, such as inline data or the events of a whole batch.
   private static final int MAX_LARGE_ROWS = 32;
 
-  private final byte[] header;
+  private final BackupHeader header;
   private final BackupCipher cipher;
   private final List<Source> sources;
   private int sourceIndex;
@@ -46,9 +46,13 @@ public final class BackupScan implements AutoCloseable {
   /// @param key the plaintext of the key that is wrapped in the header
   /// @param sources data groups first, so that the root group contains everything they reference
   public BackupScan(BackupHeader header, byte[] key, List<Source> sources) {
-    this.header = header.encode();
-    this.cipher = new BackupCipher(key, this.header);
+    this.header = header;
+    this.cipher = new BackupCipher(key, header.encode());
     this.sources = List.copyOf(sources);
+  }
+
+  public BackupHeader header() {
+    return header;
   }
 
   /// Returns the next part.
@@ -60,7 +64,7 @@ public final class BackupScan implements AutoCloseable {
     }
     long partNumber = nextPartNumber;
     nextPartNumber++;
-    return partNumber == 0 ? header : cipher.encrypt(partNumber, nextEntry());
+    return partNumber == 0 ? header.encode() : cipher.encrypt(partNumber, nextEntry());
   }
 
   /// Returns whether the last part has been returned.
@@ -75,7 +79,7 @@ public final class BackupScan implements AutoCloseable {
       if (!rows.isEmpty()) {
         List<Change> changes = new ArrayList<>(rows.size());
         rows.forEach(row -> changes.add(new Change.Put(row)));
-        return LogEntryCodec.encode(group.identity(), changes);
+        return PartCompression.compress(LogEntryCodec.encode(group.identity(), changes));
       }
       lastKey = Optional.empty();
       tableIndex++;

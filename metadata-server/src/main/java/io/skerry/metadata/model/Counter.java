@@ -82,7 +82,9 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// ID of the last external store.
     STORE(60),
     /// Increases whenever chunks of a namespace are evicted, recalled or moved between packs.
-    RELOCATIONS(61);
+    RELOCATIONS(61),
+    /// ID of the external store that scheduled backups go to; 0 if they contain only metadata.
+    BACKUP_STORE(62);
 
     private final int number;
 
