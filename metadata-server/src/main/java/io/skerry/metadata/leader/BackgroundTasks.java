@@ -37,6 +37,7 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
+import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -130,6 +131,13 @@ public final class BackgroundTasks {
   private void triggerOnChange(GroupReplica replica, Runnable trigger) {
     groups.root().onApplied(index -> trigger.run());
     replica.onLeading(term -> trigger.run());
+  }
+
+  /// Keeps the registry in step with the external stores in the root group.
+  public void startStores(StoreRegistry stores, long incarnation) {
+    PeriodicTaskRunner.Step update =
+        () -> stores.update(rootCache.current().storeInfos(), incarnation);
+    triggerOnChange(groups.root(), runner.onTrigger("external stores", update));
   }
 
   /// Starts the tasks that refresh cached namespace keys and complete key rotations.

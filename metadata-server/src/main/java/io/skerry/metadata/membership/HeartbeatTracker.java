@@ -39,6 +39,7 @@ public final class HeartbeatTracker {
       new DuplicateIdentityDetector(System::nanoTime);
   private final NodeProbes probes = new NodeProbes(System::nanoTime);
   private final TelemetryReports telemetry = new TelemetryReports();
+  private final StoreReports stores = new StoreReports();
   private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
   private final Duration lease;
@@ -125,6 +126,7 @@ public final class HeartbeatTracker {
     stopped.clear();
     probes.clear();
     telemetry.clear();
+    stores.clear();
     termStartNanos = PauseAwareClock.nanos();
     lastNewNodeNanos = termStartNanos;
     term = newTerm;
@@ -188,6 +190,10 @@ public final class HeartbeatTracker {
 
   public TelemetryReports telemetry() {
     return telemetry;
+  }
+
+  public StoreReports stores() {
+    return stores;
   }
 
   public NodeProbes probes() {

@@ -1,5 +1,7 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.proto.rpc.StoreReport;
+import io.skerry.store.StoreRegistry;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
@@ -73,6 +75,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       String corruption,
       PeerReachability reachability,
       Telemetry telemetry,
+      List<StoreReport> stores,
       boolean stopping) {}
 
   /// The leader's response.
@@ -121,6 +124,8 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     AvailableMasterKeys keys();
 
     Supplier<Telemetry> telemetry();
+
+    StoreRegistry stores();
 
     /// Describes corrupt local rows; empty if none are known.
     String corruption();
@@ -185,6 +190,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       String principal = Role.METADATA.label() + '/' + self.name();
       heartbeats.recordTrust(principal, self.trustId());
       heartbeats.telemetry().record(principal, self.telemetry().get());
+      heartbeats.stores().record(principal, self.stores().reports());
       return;
     }
     Optional<String> leader = root.leaderAddress().or(() -> leaderHint).or(this::nextCandidate);
@@ -217,6 +223,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         self.corruption(),
         probes.reachability(),
         self.telemetry().get(),
+        self.stores().reports(),
         stopped);
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
@@ -30,6 +31,7 @@ record LocalServerStatus(
     CertificateRenewal certificate,
     MetadataScrubber scrubber,
     Supplier<Telemetry> telemetry,
+    StoreRegistry stores,
     Consumer<Throwable> fatal)
     implements PeerHeartbeatSender.LocalServer {
   /// Returns the fields included in every heartbeat.

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.store.StoreRegistry;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -136,6 +137,7 @@ public final class MetadataServer implements AutoCloseable {
   private final MetadataConfig config;
   private final InstantSource clock;
   private final RemovalMarker removalMarker;
+  private final StoreRegistry stores;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
 
@@ -143,6 +145,8 @@ public final class MetadataServer implements AutoCloseable {
     this.config = config;
     this.clock = clock;
     this.removalMarker = new RemovalMarker(config);
+    this.stores =
+        register(new StoreRegistry(config.cluster(), Role.METADATA, config.storeCredentials()));
     LimitReporter reporter = new LimitReporter(register(serverMetrics));
     Machine machine = Machine.current();
     var limits = config.limits().resolve(machine.heapBytes() / 3, MAX_USER_REQUEST_BYTES);
@@ -211,7 +215,8 @@ public final class MetadataServer implements AutoCloseable {
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
     HealthCheck health = tasks.startHealth(state.heartbeats(), startBackups(groups, keys));
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
-    var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline);
+    var shared =
+        new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline, stores);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
@@ -362,6 +367,7 @@ public final class MetadataServer implements AutoCloseable {
         certificate,
         state.scrubber(),
         new TelemetrySource(rpcMetrics)::report,
+        stores,
         onFatal);
   }
 
@@ -435,6 +441,7 @@ public final class MetadataServer implements AutoCloseable {
         leases,
         new FeedRetention(
             config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
+    tasks.startStores(stores, config.incarnation());
     tasks.startKeys(keys);
     tasks.startAntiEntropy(state.antiEntropy());
     tasks.startMacRotation(heartbeats);

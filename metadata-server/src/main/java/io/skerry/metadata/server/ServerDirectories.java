@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
@@ -100,6 +101,9 @@ final class ServerDirectories {
     values.put("dataGroups", cluster.dataGroups());
     values.put("initialPeers", voters);
     values.put("masterKey", masterKey(spec, server));
+    values.put(
+        "storeCredentials",
+        masterKey(spec, server).resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE));
     values.put("bootstrap", cluster.bootstrap());
     String text = ConfigTemplate.render(MetadataConfig.class, values);
     return ConfigBinder.parse(MetadataConfig.class, server.node(), text, Path.of(""));

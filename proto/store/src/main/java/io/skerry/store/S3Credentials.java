@@ -75,7 +75,7 @@ final class S3Credentials implements AwsCredentialsProvider {
 
   private byte[] readFile() {
     try {
-      return file.isEmpty() ? new byte[0] : Files.readAllBytes(file.get());
+      return file.filter(Files::exists).isEmpty() ? new byte[0] : Files.readAllBytes(file.get());
     } catch (NoSuchFileException e) {
       return new byte[0];
     } catch (IOException e) {

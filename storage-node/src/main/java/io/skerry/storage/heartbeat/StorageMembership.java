@@ -1,5 +1,6 @@
 package io.skerry.storage.heartbeat;
 
+import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
@@ -25,21 +26,25 @@ public final class StorageMembership
   private final IncarnationStore incarnations;
   private final Supplier<DiskReport> disks;
   private final BooleanSupplier failed;
+  private final StoreRegistry stores;
   private final List<Consumer<Membership>> listeners = new CopyOnWriteArrayList<>();
   private volatile Optional<Membership> membership = Optional.empty();
 
   /// @param channels used to probe other nodes at the leader's request
   /// @param disks throws to skip a heartbeat
   /// @param failed whether all disks have failed
+  /// @param stores updated from the responses
   public StorageMembership(
       PeerChannels channels,
       IncarnationStore incarnations,
       Supplier<DiskReport> disks,
-      BooleanSupplier failed) {
+      BooleanSupplier failed,
+      StoreRegistry stores) {
     this.probes = new PeerProbes(channels, System::nanoTime);
     this.incarnations = incarnations;
     this.disks = disks;
     this.failed = failed;
+    this.stores = stores;
   }
 
   /// Adds a listener that runs on the heartbeat thread after every response.
@@ -62,6 +67,7 @@ public final class StorageMembership
             .setCapacityBytes(report.space().capacityBytes())
             .setFreeBytes(report.space().freeBytes())
             .addAllFailedDisks(report.failedDisks())
+            .addAllStores(stores.reports())
             .setTelemetry(report.telemetry())
             .setCorruption(report.indexCorruption());
     probes.pollResult().ifPresent(request::setProbeResult);
@@ -81,6 +87,7 @@ public final class StorageMembership
     if (response.hasProbe()) {
       probes.start(response.getProbe());
     }
+    stores.update(response);
     Membership member = MembershipMessages.membership(response, sentAtNanos);
     membership = Optional.of(member);
     listeners.forEach(listener -> listener.accept(member));

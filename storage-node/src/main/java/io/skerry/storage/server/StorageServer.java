@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.Machine;
 import io.skerry.daemon.config.StorageConfig;
@@ -93,6 +94,7 @@ public final class StorageServer implements Daemon.Server {
   private final TelemetrySource telemetry;
   private final LimitReporter limitReporter;
   private final DiskSet disks;
+  private final StoreRegistry stores;
   private final StorageMembership membership;
   private final List<Scrubber> scrubbers;
   private final ChunkPort port;
@@ -122,8 +124,11 @@ public final class StorageServer implements Daemon.Server {
               config.metadataAddresses(), first.directory(), first::runBestEffort);
       PeerChannels leaders = register(new PeerChannels(tls, "leaders-io", 1));
       PeerChannels peers = register(new PeerChannels(tls, "peers-io", sizes.peerEventLoops()));
+      stores =
+          register(new StoreRegistry(config.cluster(), Role.STORAGE, config.storeCredentials()));
       membership =
-          register(new StorageMembership(leaders, disks, this::diskReport, this::hasFailed));
+          register(
+              new StorageMembership(leaders, disks, this::diskReport, this::hasFailed, stores));
       heartbeats = register(heartbeats(tls, leaders, metadata));
       TaskExecutor tasks = register(taskExecutor(peers, stallMonitor(SOURCE_TIMEOUT, timer)));
       GroupHeartbeatLoops groups =

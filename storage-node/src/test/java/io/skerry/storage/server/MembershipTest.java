@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.store.StoreRegistry;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -188,7 +189,8 @@ final class MembershipTest {
                     () ->
                         new DiskReport(
                             new DiskSpace(1, 1), List.of(), "", Telemetry.getDefaultInstance()),
-                    failed::get)));
+                    failed::get,
+                    new StoreRegistry("skerry-test", Role.STORAGE, Optional.empty()))));
     heartbeats.start();
     assertTimeoutPreemptively(TIMEOUT, heartbeats::awaitRegistration);
     failed.set(true);

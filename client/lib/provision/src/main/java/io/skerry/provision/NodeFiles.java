@@ -1,5 +1,6 @@
 package io.skerry.provision;
 
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
@@ -50,7 +51,8 @@ public final class NodeFiles {
 
   /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.
   ///
-  /// @param masterKey path of the master key file; used only by metadata servers
+  /// @param masterKey path of the master key file, which only metadata servers read; every server
+  ///   looks for store credentials beside it
   /// @param learner whether a metadata server joins as a learner
   public static void writeServer(
       Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
@@ -64,6 +66,7 @@ public final class NodeFiles {
     values.put("node", identity.name());
     values.put("site", identity.site());
     values.put("statusListen", addresses.status());
+    values.put("storeCredentials", masterKey.resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE));
     if (role != ServerRole.WORKER) {
       values.put("rack", identity.rack());
       values.put("listen", addresses.listen());

@@ -1,5 +1,6 @@
 package io.skerry.worker;
 
+import io.skerry.store.StoreRegistry;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.config.Machine;
@@ -78,8 +79,10 @@ public final class WorkerServer implements Daemon.Server {
             config.metadataAddresses(), certificateDir == null ? Path.of("") : certificateDir);
     try {
       CertificateRenewal certificate = new CertificateRenewal(tls, config.tls(), clock);
+      var stores = new StoreRegistry(config.cluster(), Role.WORKER, config.storeCredentials());
       WorkerMembership membership =
-          new WorkerMembership(new HeartbeatSource(profile, certificate, clock), servers, tls);
+          new WorkerMembership(
+              new HeartbeatSource(profile, certificate, clock), servers, tls, stores);
       TaskRunner runner = createRunner(config, tls, servers, membership);
       ServerMetrics metrics = metrics(membership, runner.tasks());
       metrics.bindCertificates(tls);

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.auth;
 
+import io.skerry.store.StoreRegistry;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.security.KeyRing;
@@ -11,4 +12,5 @@ public record HandlerDependencies(
     Mutations mutations,
     KeyRing keys,
     CapabilityIssuer capabilities,
-    InlineRecovery inline) {}
+    InlineRecovery inline,
+    StoreRegistry stores) {}

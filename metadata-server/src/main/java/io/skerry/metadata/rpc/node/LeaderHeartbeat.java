@@ -113,6 +113,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
         .setMacVersion(report.keys().macVersion())
         .setMasterKeyError(report.keys().problem())
         .setTelemetry(report.telemetry())
+        .addAllStores(report.stores())
         .setCorruption(report.corruption())
         .addAllReachablePeers(report.reachability().reachable())
         .addAllUnreachablePeers(report.reachability().unreachable())

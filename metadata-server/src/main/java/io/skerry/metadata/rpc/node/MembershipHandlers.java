@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.node;
 
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -128,7 +129,7 @@ public final class MembershipHandlers implements BindableService {
             formatLevel(request));
     if (metadata) {
       HeartbeatReply reply = peers.reply(request, report);
-      recordTelemetry(request, identity);
+      recordStatus(request, identity);
       return peers.isJoining(request.getName())
           ? reply
           : certificates.withRenewal(request, identity, reply);
@@ -138,7 +139,7 @@ public final class MembershipHandlers implements BindableService {
     }
     int node = recordNode(root, request, identity.role(), space);
     leader.heartbeats().recordHeartbeat(node, report);
-    recordTelemetry(request, identity);
+    recordStatus(request, identity);
     HeartbeatReply.Builder reply = reply(node, identity.role());
     if (identity.role() == Role.STORAGE) {
       probe(request).ifPresent(reply::setProbe);
@@ -146,7 +147,11 @@ public final class MembershipHandlers implements BindableService {
     return certificates.withRenewal(request, identity, reply.build());
   }
 
-  private void recordTelemetry(HeartbeatRequest request, PeerIdentity identity) {
+  private void recordStatus(HeartbeatRequest request, PeerIdentity identity) {
+    leader
+        .heartbeats()
+        .stores()
+        .record(identity.principal(), request.getStopping() ? List.of() : request.getStoresList());
     if (request.hasTelemetry()) {
       leader.heartbeats().telemetry().record(identity.principal(), request.getTelemetry());
     }
@@ -294,6 +299,7 @@ public final class MembershipHandlers implements BindableService {
             .setServers(AdvertisedServers.serverList(leader.peers()));
     if (role != Role.METADATA) {
       resolver.groups().data().forEach(replica -> reply.addGroups(replica.group()));
+      resolver.snapshot().storeInfos().forEach(store -> reply.addStores(store.toProto()));
     }
     if (role == Role.STORAGE) {
       for (Secret secret : resolver.snapshot().macSecrets()) {

@@ -9,6 +9,9 @@ public final class SharedKeys {
   public static final String DEFAULT_PLACEMENT_GROUPS = "16";
   public static final String DEFAULT_REBALANCE_THRESHOLD = "10";
 
+  /// Name of the credentials file that new servers expect in the directory of the master key.
+  public static final String STORE_CREDENTIALS_FILE = "store-credentials";
+
   static final String CLUSTER =
       "Name of the cluster. Data and certificates of another cluster are rejected.";
   static final String NODE = "Name of this node. Must match its certificate.";
@@ -23,6 +26,10 @@ public final class SharedKeys {
   static final String METADATA_SERVERS =
       "Metadata servers to contact at start-up. One reachable server is enough.";
 
+  static final String STORE_CREDENTIALS =
+      "Credentials for S3 stores, in the format of ~/.aws/credentials: a profile named like the"
+          + " store, or else default. Changes to that file need no restart. Without it, the AWS"
+          + " environment variables or the machine's role apply.";
   static final String SIZED = " If unset, follows the machine.";
 
   private SharedKeys() {}

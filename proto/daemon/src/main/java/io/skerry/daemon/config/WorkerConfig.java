@@ -1,5 +1,6 @@
 package io.skerry.daemon.config;
 
+import java.util.Optional;
 import io.skerry.transport.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ public record WorkerConfig(
     @Key(doc = SharedKeys.STATUS_LISTEN) HostPort statusListen,
     @Key(doc = SharedKeys.METADATA_SERVERS) List<HostPort> metadataServers,
     TlsFiles tls,
+    @Key(doc = SharedKeys.STORE_CREDENTIALS) Optional<Path> storeCredentials,
     WorkerResources resources) {
 
   /// Reads and validates the file.

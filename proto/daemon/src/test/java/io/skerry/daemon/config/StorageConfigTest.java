@@ -43,6 +43,7 @@ final class StorageConfigTest {
                 Path.of("/srv/s1/conf/c.pem"),
                 Path.of("/srv/s1/conf/k.pem"),
                 Path.of("/etc/skerry/a.pem")),
+            Optional.empty(),
             List.of(Path.of("/srv/s1/data")),
             Optional.empty(),
             Optional.empty(),

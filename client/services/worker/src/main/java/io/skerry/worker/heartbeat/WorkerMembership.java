@@ -1,5 +1,6 @@
 package io.skerry.worker.heartbeat;
 
+import io.skerry.store.StoreRegistry;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.handler.ssl.SslContext;
@@ -28,19 +29,27 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
   private final MutualTls tls;
   private final SslContext context;
   private final HeartbeatClient heartbeats;
+  private final StoreRegistry stores;
   private volatile HeartbeatReply latest = HeartbeatReply.getDefaultInstance();
   private volatile long leaseEndNanos = System.nanoTime();
 
-  public WorkerMembership(HeartbeatSource source, PersistedServerList servers, MutualTls tls)
+  /// @param stores updated from the responses, and closed with this object
+  public WorkerMembership(
+      HeartbeatSource source, PersistedServerList servers, MutualTls tls, StoreRegistry stores)
       throws SSLException {
     this.context = tls.clientContext();
     this.tls = tls;
+    this.stores = stores;
     this.heartbeats = new HeartbeatClient(source, servers, this::channel, this);
   }
 
   /// The heartbeat client, which the caller starts.
   public HeartbeatClient heartbeats() {
     return heartbeats;
+  }
+
+  public StoreRegistry stores() {
+    return stores;
   }
 
   /// Whether the worker's lease is valid.
@@ -55,11 +64,15 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
 
   @Override
   public HeartbeatRequest report() {
-    return HeartbeatRequest.newBuilder().setIncarnation(latest.getIncarnation()).build();
+    return HeartbeatRequest.newBuilder()
+        .setIncarnation(latest.getIncarnation())
+        .addAllStores(stores.reports())
+        .build();
   }
 
   @Override
   public void accept(HeartbeatReply response, long sentAtNanos) {
+    stores.update(response);
     latest = response;
     leaseEndNanos = sentAtNanos + TimeUnit.MILLISECONDS.toNanos(response.getLeaseMillis());
   }
@@ -90,6 +103,7 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
   /// Tells the leader that the worker is stopping. Waits at most five seconds.
   @Override
   public void close() {
+    stores.close();
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(this::leave);
     try {
       if (!leaving.join(STOP_TIMEOUT)) {
