@@ -32,6 +32,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.store.StoreInfo;
 import io.skerry.transport.security.TrustBundle;
 import java.time.Duration;
 import java.util.Collections;
@@ -152,6 +153,15 @@ public final class RootGroupSnapshot {
   /// Returns the external stores that have not been removed.
   public List<ExternalStore> stores() {
     return stores.values().stream().filter(store -> !store.removed()).toList();
+  }
+
+  /// Returns the locations of [#stores].
+  public List<StoreInfo> storeInfos() {
+    return stores().stream().map(RootGroupSnapshot::info).toList();
+  }
+
+  public static StoreInfo info(ExternalStore row) {
+    return new StoreInfo(row.id(), row.name(), row.url(), row.endpoint(), row.region(), row.site());
   }
 
   /// Returns an external store, even if it has been removed.

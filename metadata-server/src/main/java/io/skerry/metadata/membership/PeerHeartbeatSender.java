@@ -1,7 +1,5 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.proto.rpc.StoreReport;
-import io.skerry.store.StoreRegistry;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
@@ -11,9 +9,11 @@ import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.rpc.StoreReport;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

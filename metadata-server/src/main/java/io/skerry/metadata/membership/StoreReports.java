@@ -27,6 +27,11 @@ public final class StoreReports {
     reports.put(principal, new Report(System.nanoTime(), copy));
   }
 
+  /// Discards the report of a server that is stopping.
+  public void remove(String principal) {
+    reports.remove(principal);
+  }
+
   /// Returns the latest reports by `ROLE/NAME`. A report omits the stores that its server has not
   /// checked yet.
   public SortedMap<String, List<StoreStatus>> byServer() {

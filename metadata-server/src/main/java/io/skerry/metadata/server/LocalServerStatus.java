@@ -1,6 +1,5 @@
 package io.skerry.metadata.server;
 
-import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
@@ -14,6 +13,7 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.Telemetry;
+import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.skerry.metadata.server;
 
-import io.skerry.store.StoreRegistry;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -58,6 +57,7 @@ import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
 import io.skerry.metadata.rpc.admin.MirrorHandlers;
 import io.skerry.metadata.rpc.admin.ServerDescriber;
+import io.skerry.metadata.rpc.admin.StoreHandlers;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
@@ -93,12 +93,15 @@ import io.skerry.metadata.store.StoreResources;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.store.StoreRegistry;
+import io.skerry.store.StoreSetup;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.TrustInterceptor;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -324,8 +327,19 @@ public final class MetadataServer implements AutoCloseable {
         new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared)).bindService(),
+        new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
         new MembershipHandlers(shared, leader).bindService());
+  }
+
+  private StoreSetup storeSetup() {
+    Path data = config.dataDir().toAbsolutePath().normalize();
+    // A standalone server keeps its nodes in DIR/nodes.
+    Path own =
+        data.endsWith(Path.of("nodes", config.node(), "data"))
+            ? data.resolve("../../..").normalize()
+            : data;
+    return new StoreSetup(config.cluster(), config.incarnation(), config.storeCredentials(), own);
   }
 
   /// Fails early if another process is using the ports or the data directory.

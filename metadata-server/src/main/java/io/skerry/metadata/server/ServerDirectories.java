@@ -1,10 +1,10 @@
 package io.skerry.metadata.server;
 
-import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.MetadataConfig.InitialPeer;
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.SecretFiles;

@@ -45,6 +45,7 @@ import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.proto.rpc.StoreServiceGrpc;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
@@ -101,6 +102,7 @@ final class RandomCallsTest {
           ShareServiceGrpc.getServiceDescriptor(),
           TrashServiceGrpc.getServiceDescriptor(),
           VersionServiceGrpc.getServiceDescriptor(),
+          StoreServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
           StorageMembershipServiceGrpc.getServiceDescriptor(),
           JoinServiceGrpc.getServiceDescriptor());

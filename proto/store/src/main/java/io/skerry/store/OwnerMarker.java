@@ -3,45 +3,49 @@ package io.skerry.store;
 import io.skerry.store.StoreException.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.OptionalLong;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The object that names the incarnation of the cluster that may write to a store.
-final class OwnerMarker {
-  private static final Pattern INCARNATION = Pattern.compile("incarnation: (\\d{1,18})\n");
+///
+/// @param store the store's name, which reveals a location that is added twice under different URLs
+record OwnerMarker(long incarnation, String store) {
+  private static final Pattern FIELDS = Pattern.compile("incarnation: (\\d{1,18})\nstore: (.*)\n");
 
-  private OwnerMarker() {}
-
-  /// The number appears twice, so that damage cannot turn it into another.
-  static byte[] encode(long incarnation) {
-    return """
-        This directory holds encrypted data of a Skerry cluster. Do not change it.
-        incarnation: %s
-        check: %x
-        """
-        .formatted(incarnation, ~incarnation)
-        .getBytes(StandardCharsets.US_ASCII);
+  byte[] encode() {
+    String text =
+        "Encrypted data of a Skerry cluster. Do not change it.\nincarnation: "
+            + incarnation
+            + "\nstore: "
+            + store
+            + "\n";
+    byte[] fields = text.getBytes(StandardCharsets.US_ASCII);
+    String md5 = HexFormat.of().formatHex(ObjectBytes.md5(fields, fields.length));
+    return (text + "md5: " + md5 + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Returns the owner; empty if the marker is missing or damaged.
-  static OptionalLong read(ObjectStore store) throws StoreException {
-    byte[] marker;
+  /// Returns empty if the marker is missing or damaged.
+  static Optional<OwnerMarker> read(ObjectStore objects) throws StoreException {
+    byte[] bytes;
     try {
-      marker = store.get(StoreKeys.MARKER);
+      bytes = objects.get(StoreKeys.MARKER);
     } catch (StoreException e) {
       if (e.kind() == Kind.NOT_FOUND) {
-        return OptionalLong.empty();
+        return Optional.empty();
       }
       throw e;
     }
-    Matcher number = INCARNATION.matcher(new String(marker, StandardCharsets.US_ASCII));
-    long owner = number.find() ? Long.parseLong(number.group(1)) : 0;
-    return Arrays.equals(marker, encode(owner)) ? OptionalLong.of(owner) : OptionalLong.empty();
+    Matcher fields = FIELDS.matcher(new String(bytes, StandardCharsets.US_ASCII));
+    return fields.find()
+        ? Optional.of(new OwnerMarker(Long.parseLong(fields.group(1)), fields.group(2)))
+            .filter(it -> Arrays.equals(it.encode(), bytes))
+        : Optional.empty();
   }
 
-  static void write(ObjectStore store, long incarnation, boolean overwrite) throws StoreException {
-    byte[] marker = encode(incarnation);
-    store.put(StoreKeys.MARKER, marker, marker.length, overwrite);
+  void write(ObjectStore objects) throws StoreException {
+    byte[] bytes = encode();
+    objects.put(StoreKeys.MARKER, bytes, bytes.length, /* overwrite= */ true);
   }
 }

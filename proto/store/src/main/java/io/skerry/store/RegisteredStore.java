@@ -4,7 +4,6 @@ import io.skerry.store.StoreException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,11 +116,11 @@ final class RegisteredStore implements ObjectStore {
     return refusal;
   }
 
-  private void requireOwner(OptionalLong owner) throws StoreException {
+  private void requireOwner(Optional<OwnerMarker> owner) throws StoreException {
     if (owner.isEmpty()) {
       throw noMarker();
     }
-    if (owner.getAsLong() != incarnation) {
+    if (owner.get().incarnation() != incarnation) {
       throw new StoreException(
           Kind.NOT_OWNER,
           info,
@@ -159,7 +158,7 @@ final class RegisteredStore implements ObjectStore {
   }
 
   void takeOwnership() throws StoreException {
-    OwnerMarker.write(backend(), incarnation, /* overwrite= */ true);
+    new OwnerMarker(incarnation, info.name()).write(backend());
     check();
   }
 

@@ -88,8 +88,15 @@ final class StallGuard {
         return task.get(seen + limit.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
         if (progressNanos.get() == seen) {
+          String from = store.endpoint().isEmpty() ? "" : " from " + store.endpoint();
           throw new StoreException(
-              Kind.UNAVAILABLE, store, "no response for " + limit.toSeconds() + " s");
+              Kind.UNAVAILABLE,
+              store,
+              "no response"
+                  + from
+                  + " for "
+                  + limit.toSeconds()
+                  + " s; check the store and the network");
         }
       }
     }

@@ -1,6 +1,5 @@
 package io.skerry.storage.heartbeat;
 
-import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
@@ -9,6 +8,7 @@ import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.codec.MembershipMessages;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

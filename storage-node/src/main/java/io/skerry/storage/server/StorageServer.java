@@ -1,6 +1,5 @@
 package io.skerry.storage.server;
 
-import io.skerry.store.StoreRegistry;
 import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.Machine;
 import io.skerry.daemon.config.StorageConfig;
@@ -45,6 +44,7 @@ import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.store.StoreRegistry;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;

@@ -1,6 +1,5 @@
 package io.skerry.storage.server;
 
-import io.skerry.store.StoreRegistry;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -48,6 +47,7 @@ import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.testing.TestChunkClient;
 import io.skerry.storage.testing.TestNodeDirectory;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.store.StoreRegistry;
 import io.skerry.transport.security.MutualTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

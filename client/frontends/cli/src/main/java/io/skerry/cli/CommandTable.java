@@ -9,6 +9,7 @@ import io.skerry.cli.admin.backup.BackupCommand;
 import io.skerry.cli.admin.key.KeyCommand;
 import io.skerry.cli.admin.namespace.NamespaceCommand;
 import io.skerry.cli.admin.node.NodeCommand;
+import io.skerry.cli.admin.store.StoreCommand;
 import io.skerry.cli.admin.token.TokenCommand;
 import io.skerry.cli.admin.user.GroupCommand;
 import io.skerry.cli.admin.user.UserCommand;
@@ -141,6 +142,7 @@ final class CommandTable {
                   new Entry("job", JobCommand::new),
                   new Entry("fsck", FsckCommand::new),
                   new Entry("support-bundle", CommandTable::supportBundle),
+                  new Entry("store", StoreCommand::new),
                   new Entry("backup", BackupCommand::new),
                   new Entry("mirror", MirrorCommand::new),
                   new Entry("upgrade", UpgradeCommand::new))),

@@ -1,9 +1,9 @@
 package io.skerry.provision;
 
-import io.skerry.daemon.config.SharedKeys;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.proto.files.DurableFiles;

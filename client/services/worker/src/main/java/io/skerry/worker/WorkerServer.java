@@ -1,6 +1,5 @@
 package io.skerry.worker;
 
-import io.skerry.store.StoreRegistry;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.config.Machine;
@@ -18,6 +17,7 @@ import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.store.StoreRegistry;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.worker.heartbeat.WorkerMembership;

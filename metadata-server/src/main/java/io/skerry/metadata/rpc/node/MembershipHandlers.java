@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.node;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -11,6 +10,7 @@ import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeProbes;
 import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.membership.StoreReports;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.raft.GroupReplica;
@@ -148,10 +148,12 @@ public final class MembershipHandlers implements BindableService {
   }
 
   private void recordStatus(HeartbeatRequest request, PeerIdentity identity) {
-    leader
-        .heartbeats()
-        .stores()
-        .record(identity.principal(), request.getStopping() ? List.of() : request.getStoresList());
+    StoreReports stores = leader.heartbeats().stores();
+    if (request.getStopping()) {
+      stores.remove(identity.principal());
+    } else {
+      stores.record(identity.principal(), request.getStoresList());
+    }
     if (request.hasTelemetry()) {
       leader.heartbeats().telemetry().record(identity.principal(), request.getTelemetry());
     }

@@ -27,6 +27,7 @@ import io.skerry.proto.rpc.PeerServiceOuterClass;
 import io.skerry.proto.rpc.ShareServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
+import io.skerry.proto.rpc.StoreServiceOuterClass;
 import io.skerry.proto.rpc.SyncJobServiceOuterClass;
 import io.skerry.proto.rpc.TaskServiceOuterClass;
 import io.skerry.proto.rpc.TrashServiceOuterClass;
@@ -67,6 +68,7 @@ final class MessageFormTest {
           LockServiceOuterClass.getDescriptor(),
           NamespaceServiceOuterClass.getDescriptor(),
           StorageMembership.getDescriptor(),
+          StoreServiceOuterClass.getDescriptor(),
           TaskServiceOuterClass.getDescriptor(),
           SnapshotServiceOuterClass.getDescriptor(),
           ShareServiceOuterClass.getDescriptor(),

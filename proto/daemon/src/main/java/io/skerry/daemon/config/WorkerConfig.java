@@ -1,9 +1,9 @@
 package io.skerry.daemon.config;
 
-import java.util.Optional;
 import io.skerry.transport.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The contents of `conf/worker.yaml`.
 public record WorkerConfig(

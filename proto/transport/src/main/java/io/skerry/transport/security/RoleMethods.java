@@ -17,6 +17,7 @@ final class RoleMethods {
               methods("Cluster", "ListUsers ListGroups ListMirrorIdentities"),
               methods("Namespace", "StatFileSystem"),
               methods("Backup", "List"),
+              methods("Store", "ListStores"),
               methods("Key", "ListKeys DescribeCa"),
               methods("Mirror", "ListMirrors"),
               methods("SyncJob", "ListSyncJobs"))

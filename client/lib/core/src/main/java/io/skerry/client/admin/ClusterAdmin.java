@@ -24,6 +24,9 @@ public interface ClusterAdmin {
   /// Returns the backup API.
   Backups backups();
 
+  /// Returns the API for external stores.
+  Stores stores();
+
   /// Returns the key management API.
   Keys keys();
 

@@ -1,6 +1,5 @@
 package io.skerry.worker.heartbeat;
 
-import io.skerry.store.StoreRegistry;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.handler.ssl.SslContext;
@@ -11,6 +10,7 @@ import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.Role;
+import io.skerry.store.StoreRegistry;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;

@@ -16,6 +16,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.QuorumReport;
+import io.skerry.client.admin.Stores;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
@@ -83,6 +84,11 @@ public final class AdminCalls implements ClusterAdmin {
     this.calls = calls;
     this.backups = new BackupCalls(calls);
     this.keys = new KeyCalls(calls);
+  }
+
+  @Override
+  public Stores stores() {
+    return new StoreCalls(calls);
   }
 
   @Override

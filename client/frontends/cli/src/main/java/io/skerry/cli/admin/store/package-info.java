@@ -1,0 +1,5 @@
+/// Commands for external stores.
+@NullMarked
+package io.skerry.cli.admin.store;
+
+import org.jspecify.annotations.NullMarked;

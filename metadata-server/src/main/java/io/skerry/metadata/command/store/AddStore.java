@@ -1,0 +1,83 @@
+package io.skerry.metadata.command.store;
+
+import static io.skerry.metadata.state.RejectedException.invalid;
+
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.store.ExternalStore;
+import io.skerry.metadata.rules.cluster.AccountName;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/// Registers an external store. The outcome carries its ID. Succeeds without a change, and without
+/// an ID, if a store has the same definition.
+///
+/// @param store its ID is ignored; its URL and endpoint must be valid and canonical
+public record AddStore(Caller caller, ExternalStore store) implements ClientCommand {
+  /// Every chunk has at most one copy per store, and every server monitors all stores.
+  private static final int MAX_STORES = 16;
+
+  /// The value of the namespace setting `store` that turns tiering off.
+  private static final String NONE = "none";
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (check(state).isPresent()) {
+      return Outcome.done();
+    }
+    long id = state.next(Counter.Kind.STORE, 0);
+    state.put(withId(Math.toIntExact(id)));
+    return Outcome.done(id);
+  }
+
+  /// Checks that the command would succeed, and returns the store with this definition, if any.
+  public Optional<ExternalStore> check(StateReader state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    AccountName.requireNamespace(store.name());
+    if (store.name().equals(NONE)) {
+      throw invalid("\"none\" cannot name a store, because store=none turns tiering off");
+    }
+    List<ExternalStore> others =
+        state.scanAll(ExternalStore.all()).stream().filter(it -> !it.removed()).toList();
+    for (ExternalStore other : others) {
+      if (other.equals(withId(other.id()))) {
+        return Optional.of(other);
+      }
+      if (other.name().equals(store.name())) {
+        throw new RejectedException(
+            ErrorCode.ALREADY_EXISTS,
+            "store %s already exists with another definition; see: skerry store show %s"
+                .formatted(other.name(), other.name()));
+      }
+      if (other.url().equals(store.url()) && other.endpoint().equals(store.endpoint())) {
+        throw new RejectedException(
+            ErrorCode.ALREADY_EXISTS, store.url() + " is already added as store " + other.name());
+      }
+    }
+    if (others.size() >= MAX_STORES) {
+      throw invalid("a cluster can have at most " + MAX_STORES + " stores");
+    }
+    return Optional.empty();
+  }
+
+  private ExternalStore withId(int id) {
+    return new ExternalStore(
+        id, store.name(), store.url(), store.endpoint(), store.region(), store.site(), false);
+  }
+}

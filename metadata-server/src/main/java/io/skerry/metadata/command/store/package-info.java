@@ -1,0 +1,5 @@
+/// Commands that register and remove external stores.
+@NullMarked
+package io.skerry.metadata.command.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package io.skerry.store;
+
+import io.skerry.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// Tests and marks a store that is being added, and unmarks one that is being removed.
+///
+/// @param credentials see [ObjectStores#open]
+/// @param serverDirectory holds this server's data, and so cannot hold its backups
+public record StoreSetup(
+    String cluster, long incarnation, Optional<Path> credentials, Path serverDirectory) {
+
+  /// Short, because an administrator's request is waiting.
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// Proves that this server can write, read, list and delete objects, and leaves the marker.
+  ///
+  /// @param registered the cluster's stores, which may include this one
+  /// @return warnings for the administrator
+  /// @throws StoreException if the store does not work or holds another's objects
+  public List<String> claim(StoreInfo store, List<StoreInfo> registered) throws StoreException {
+    List<String> warnings =
+        StoreUrl.parse(store.url()) instanceof StoreUrl.Directory url
+            ? new StallGuard(store, Thread.ofPlatform().daemon().factory(), TIMEOUT)
+                .run(_ -> checkDirectory(store, url.path()))
+            : List.of();
+    try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
+      objects.prepare();
+      Optional<OwnerMarker> old = OwnerMarker.read(objects);
+      if (old.isPresent()) {
+        requireOwn(store, old.get(), registered);
+      }
+      if (holdsData(objects)
+          && registered.stream().noneMatch(it -> it.name().equals(store.name()))) {
+        throw new StoreException(
+            Kind.EXISTS,
+            store,
+            ("%s/ still holds data from an earlier use by this cluster, which would be deleted as"
+                    + " garbage; delete it yourself or choose another location")
+                .formatted(cluster));
+      }
+      objects.delete(StoreKeys.PROBE);
+      OwnerMarker marker = new OwnerMarker(incarnation, store.name());
+      marker.write(objects);
+      verify(store, objects, marker.encode());
+    }
+    return warnings;
+  }
+
+  private void requireOwn(StoreInfo store, OwnerMarker marker, List<StoreInfo> registered)
+      throws StoreException {
+    if (marker.incarnation() != incarnation) {
+      throw new StoreException(
+          Kind.NOT_OWNER,
+          store,
+          "another incarnation of this cluster (the original or a restored copy) owns it; choose"
+              + " another location");
+    }
+    if (!marker.store().equals(store.name())
+        && registered.stream().anyMatch(it -> it.name().equals(marker.store()))) {
+      throw new StoreException(
+          Kind.EXISTS, store, "this is the same location as store " + marker.store());
+    }
+  }
+
+  private static boolean holdsData(ObjectStore objects) throws StoreException {
+    return !objects.list(StoreKeys.packs(), "", 1).isEmpty()
+        || !objects.list(StoreKeys.backups(), "", 1).isEmpty();
+  }
+
+  private static void verify(StoreInfo store, ObjectStore objects, byte[] marker)
+      throws StoreException {
+    byte[] range = objects.get(StoreKeys.MARKER, 1, marker.length - 2);
+    if (!Arrays.equals(range, Arrays.copyOfRange(marker, 1, marker.length - 1))) {
+      throw new StoreException(Kind.UNAVAILABLE, store, "it returned other data than was written");
+    }
+    if (objects.list(StoreKeys.MARKER, "", 1).isEmpty()) {
+      throw new StoreException(
+          Kind.UNAVAILABLE, store, "its listing omits an object that was just written");
+    }
+  }
+
+  private List<String> checkDirectory(StoreInfo store, Path directory) throws StoreException {
+    Path existing = directory;
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    try {
+      if (existing.toRealPath().startsWith(serverDirectory.toRealPath())) {
+        throw new StoreException(
+            Kind.UNAVAILABLE,
+            store,
+            "it is inside the server's directory %s and would be lost with it; use another disk"
+                .formatted(serverDirectory));
+      }
+      if (Files.getFileStore(existing).type().equals("fuse.skerry")) {
+        throw new StoreException(
+            Kind.UNAVAILABLE, store, "it is inside a Skerry mount; use another file system");
+      }
+      return device(existing).equals(device(serverDirectory))
+          ? List.of(
+              directory
+                  + " is on the same file system as the server's data, so one disk failure would"
+                  + " destroy both; if it should be another disk or a NAS, check that it is mounted")
+          : List.of();
+    } catch (StoreException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new StoreException(Kind.UNAVAILABLE, store, "cannot inspect " + e.getMessage());
+    }
+  }
+
+  private static Object device(Path path) throws IOException {
+    return Files.getAttribute(path, "unix:dev");
+  }
+
+  /// Returns whether a store holds packs or backups of this cluster.
+  public boolean holdsData(StoreInfo store) throws StoreException {
+    try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
+      return holdsData(objects);
+    }
+  }
+
+  /// Deletes the marker, unless another incarnation owns the store.
+  public void release(StoreInfo store) throws StoreException {
+    try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
+      if (OwnerMarker.read(objects).filter(it -> it.incarnation() == incarnation).isPresent()) {
+        objects.delete(StoreKeys.MARKER);
+      }
+    }
+  }
+}
