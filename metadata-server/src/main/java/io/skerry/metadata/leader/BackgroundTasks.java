@@ -26,6 +26,7 @@ import io.skerry.metadata.maintenance.rekey.MacRotationMonitor;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
 import io.skerry.metadata.maintenance.repair.SiteRecoveryPoints;
+import io.skerry.metadata.maintenance.tiering.TieringTasks;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeMonitor;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
@@ -192,6 +193,19 @@ public final class BackgroundTasks {
         () ->
             new CaRotationProgress(groups.root(), rootCache.current(), heartbeats)
                 .retireIfDue(clock.millis()));
+  }
+
+  /// Starts the recall of chunks and the deletion of packs in every data group.
+  ///
+  /// @param blocking runs the tasks that wait for external stores
+  public void startTiering(StoreRegistry stores, PeriodicTaskRunner blocking) {
+    groups.addDataGroupInitializer(
+        replica -> {
+          TieringTasks tasks = new TieringTasks(replica, rootCache, stores, clock);
+          String name = " of group " + replica.group();
+          runner.every(SECOND, "recall" + name, unlessPaused(Job.TIERING, tasks::restoreReplicas));
+          blocking.every(SECOND, "packs" + name, unlessPaused(Job.GC, tasks::collect));
+        });
   }
 
   /// Starts scrubbing the local metadata store.

@@ -456,6 +456,7 @@ public final class MetadataServer implements AutoCloseable {
         new FeedRetention(
             config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
     tasks.startStores(stores, config.incarnation());
+    tasks.startTiering(stores, register(new PeriodicTaskRunner(1)));
     tasks.startKeys(keys);
     tasks.startAntiEntropy(state.antiEntropy());
     tasks.startMacRotation(heartbeats);

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks on several threads. Each polls the metadata groups in turn and, after a task, sleeps
-/// for as long as the task took, so it backs off automatically when the cluster is busy.
+/// Runs tasks on several threads. Each polls the metadata groups in turn and, after rewriting data,
+/// sleeps for as long as that took, so it backs off automatically when the cluster is busy.
 final class TaskLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskLoop.class);
   private static final Duration MIN_DELAY = Duration.ofMillis(20);
@@ -27,6 +27,7 @@ final class TaskLoop implements AutoCloseable {
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicLong rangesCompacted = new AtomicLong();
   private final AtomicLong chunksEncoded = new AtomicLong();
+  private final AtomicLong packsProcessed = new AtomicLong();
   private final AtomicLong conflicts = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong bytesProcessed = new AtomicLong();
@@ -54,6 +55,10 @@ final class TaskLoop implements AutoCloseable {
         "skerry_worker_chunks_encoded_total",
         "Chunks erasure-coded into shards.",
         chunksEncoded::get);
+    metrics.counter(
+        "skerry_worker_packs_total",
+        "Packs written, checked or repaired in external stores.",
+        packsProcessed::get);
     metrics.counter(
         "skerry_worker_processed_bytes_total",
         "File data read and rewritten by tasks.",
@@ -101,9 +106,13 @@ final class TaskLoop implements AutoCloseable {
         }
         case COMPACTED -> rangesCompacted.incrementAndGet();
         case ENCODED -> chunksEncoded.incrementAndGet();
+        case PACKED -> packsProcessed.incrementAndGet();
         case CONFLICT -> conflicts.incrementAndGet();
       }
       bytesProcessed.addAndGet(step.bytes());
+      if (step.result() == WorkerTasks.Result.PACKED) {
+        return Duration.ZERO; // until it is uploaded, data has no backup
+      }
       boolean _ =
           stopping.await(
               Math.min(System.nanoTime() - startNanos, MAX_DELAY.toNanos()), TimeUnit.NANOSECONDS);

@@ -115,7 +115,8 @@ public final class WorkerServer implements Daemon.Server {
         ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site());
     List<Skerry> clients =
         Stream.generate(() -> Skerry.connect(client)).limit(sizes.tasks()).toList();
-    List<WorkerTasks> runners = clients.stream().map(WorkerTasks::new).toList();
+    List<WorkerTasks> runners =
+        clients.stream().map(it -> new WorkerTasks(it, membership.stores())).toList();
     return new TaskRunner(clients, new TaskLoop(runners, membership::groups));
   }
 

@@ -1,13 +1,12 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.PlacementGroup;
-import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -53,7 +52,9 @@ public record ReconcileReplicas(
       return false;
     }
     Optional<Chunk> chunk = state.get(Chunk.key(id));
-    if (chunk.isPresent() ? !isRedundant(state, chunk.get()) : !isCollectable(state, id)) {
+    if (chunk.isPresent()
+        ? !isRedundant(state, chunk.get())
+        : !GarbageRows.isCollectable(state, id)) {
       return false;
     }
     long wait = chunk.isPresent() ? state.leases().ttlMillis() : 0;
@@ -67,7 +68,8 @@ public record ReconcileReplicas(
   private boolean isRedundant(Overlay state, Chunk chunk) {
     // After a restore, the operator may still switch to an earlier backup that needs the replicas.
     boolean retained =
-        ErasureCodedChunks.hasBackupReplicas(chunk) && !isCollectable(state, chunk.id());
+        ErasureCodedChunks.hasBackupReplicas(chunk)
+            && !GarbageRows.isCollectable(state, chunk.id());
     return switch (chunk.location()) {
       case INLINE -> true;
       case REPLICAS -> isSurplusReplica(state, chunk);
@@ -82,18 +84,5 @@ public record ReconcileReplicas(
         && group.isPresent()
         && group.get().member(node).isEmpty()
         && SweepStep.hasEnoughReplicas(state, group.get(), chunk.id());
-  }
-
-  /// Returns whether this incarnation issued the ID. IDs of older incarnations qualify only after
-  /// an administrator has finalized the restore.
-  private static boolean isCollectable(Overlay state, ChunkId id) {
-    ClusterIdentity cluster = state.clusterIdentity();
-    if (id.incarnation() < cluster.incarnation()) {
-      return cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
-    }
-    long last = state.counter(Counter.Kind.CHUNK, 0);
-    return id.incarnation() == cluster.incarnation()
-        && id.low() != 0
-        && Long.compareUnsigned(id.low(), last) <= 0;
   }
 }

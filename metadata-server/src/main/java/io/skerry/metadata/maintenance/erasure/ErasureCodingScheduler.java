@@ -8,6 +8,7 @@ import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.model.chunk.ErasureIndex.Stage;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
@@ -147,7 +148,9 @@ public final class ErasureCodingScheduler {
       if (candidate.isEmpty()) {
         return candidate;
       }
-      if (candidate.get().canEncode() && !leases.containsKey(chunk.id())) {
+      if (candidate.get().canEncode()
+          && !leases.containsKey(chunk.id())
+          && !StoredCopies.isOnlyInStores(state, chunk)) {
         unscanned.addFirst(range.startingAt(entry.key()));
         return candidate;
       }

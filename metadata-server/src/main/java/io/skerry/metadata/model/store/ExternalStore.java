@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.namespace.Namespace;
 
 /// An S3 bucket or a directory that holds packs and backups (ADR 0048). Stored in the root group,
 /// without credentials.
@@ -24,6 +25,12 @@ public record ExternalStore(
 
   public static RowRange<ExternalStore> all() {
     return RowRange.all(Table.EXTERNAL_STORE);
+  }
+
+  /// Returns whether the namespace's site constraint allows the store, or its settings name it.
+  public boolean mayHold(Namespace namespace) {
+    return namespace.policy().sites().allows(site)
+        || namespace.tiering().filter(it -> it.store() == id).isPresent();
   }
 
   public ExternalStore asRemoved() {

@@ -71,6 +71,7 @@ public final class TaskHandlers implements BindableService {
   private final ErasureCodingTasks erasureCoding;
   private final TranscodeTasks transcode;
   private final ReencryptionTasks reencryption;
+  private final PackTasks packs;
 
   public TaskHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -81,6 +82,7 @@ public final class TaskHandlers implements BindableService {
     this.contentCalls = new ContentCalls(shared);
     this.erasureCoding = new ErasureCodingTasks(shared, replies);
     this.transcode = new TranscodeTasks(shared);
+    this.packs = new PackTasks(shared);
     this.reencryption = new ReencryptionTasks(shared);
   }
 
@@ -91,6 +93,7 @@ public final class TaskHandlers implements BindableService {
         .unary(TaskServiceGrpc.getCommitShardsMethod(), erasureCoding::commit)
         .unary(TaskServiceGrpc.getReplaceExtentsMethod(), this::replace)
         .unary(TaskServiceGrpc.getReportRewriteFailureMethod(), this::reportFailure)
+        .unary(TaskServiceGrpc.getReportPackMethod(), packs::report)
         .build();
   }
 
@@ -106,12 +109,22 @@ public final class TaskHandlers implements BindableService {
                       replica, view -> scheduler.hasWork(view, mutations.nowMillis())))
               || erasureCoding.hasPending(replica)
               || transcode.hasPending(replica)
-              || reencryption.hasPending(replica);
+              || reencryption.hasPending(replica)
+              || packs.hasPending(replica);
       return ClaimTaskReply.newBuilder()
           .setPending(pending)
           .setNextPollMillis(POLL_INTERVAL_MILLIS)
           .build();
     }
+    // Packs go first in half of the calls, so that neither they nor other work starve.
+    Optional<ClaimTaskReply> pack =
+        random.nextBoolean() ? packs.assign(replica, caller) : Optional.empty();
+    ClaimTaskReply reply = pack.orElseGet(() -> assignRewrite(replica, caller, request));
+    return reply.getPending() ? reply : packs.assign(replica, caller).orElse(reply);
+  }
+
+  private ClaimTaskReply assignRewrite(
+      GroupReplica replica, Caller caller, ClaimTaskRequest request) {
     // Re-encryption goes first in half of the calls, so that neither it nor other work starves.
     boolean reencrypting = reencryption.hasPending(replica);
     if (!reencrypting || random.nextBoolean()) {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rules.chunk;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.MissingReplica;
@@ -7,8 +8,10 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
@@ -94,5 +97,18 @@ public final class GarbageRows {
       state.put(new Garbage(chunk, garbage.pg(), garbage.notBeforeMillis(), remaining));
     }
     return true;
+  }
+
+  /// Returns whether this incarnation issued the ID. IDs of older incarnations qualify only after
+  /// an administrator has finalized the restore.
+  public static boolean isCollectable(StateReader state, ChunkId id) {
+    ClusterIdentity cluster = state.clusterIdentity();
+    if (id.incarnation() < cluster.incarnation()) {
+      return cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
+    }
+    long last = state.counter(Counter.Kind.CHUNK, 0);
+    return id.incarnation() == cluster.incarnation()
+        && id.low() != 0
+        && Long.compareUnsigned(id.low(), last) <= 0;
   }
 }

@@ -12,7 +12,8 @@ public enum Job implements Labeled {
   GC(6, "frees the space of deleted data"),
   QUOTA_SCAN(7, "computes the initial usage of new directory quotas"),
   ANTI_ENTROPY(8, "checks storage nodes against the metadata and fixes differences"),
-  REENCRYPTION(9, "rewrites data under new file keys after skerry key reencrypt");
+  REENCRYPTION(9, "rewrites data under new file keys after skerry key reencrypt"),
+  TIERING(10, "copies data to external stores, for backups too, and evicts and recalls it");
 
   private final int number;
 

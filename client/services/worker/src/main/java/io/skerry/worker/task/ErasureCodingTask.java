@@ -1,16 +1,9 @@
 package io.skerry.worker.task;
 
-import com.google.protobuf.ByteString;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
-import io.skerry.client.internal.layout.BlockRequest;
-import io.skerry.client.internal.layout.ChunkReplica;
-import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.storage.ChunkUpload;
-import io.skerry.client.internal.storage.CorruptionReport;
-import io.skerry.client.internal.storage.EncryptedBlocks;
-import io.skerry.client.internal.storage.HedgedRead;
 import io.skerry.client.internal.storage.UploadRequirements;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.CommitShardsRequest;
@@ -18,15 +11,12 @@ import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.NewShard;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
-import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.StripeRow;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -36,18 +26,16 @@ import java.util.zip.CRC32C;
 /// and reads every shard back before reporting success (P6).
 final class ErasureCodingTask {
   private static final long MEMORY_WAIT_MILLIS = 10_000;
-  private static final int MAX_CONCURRENT_READS = 8;
 
   private final DataContext context;
+  private final CiphertextReader reader;
   private final EncodeTask task;
   private final ErasureScheme scheme;
   private final int blocks;
 
-  /// The expected size and ciphertext digest of a chunk or shard.
-  private record ExpectedChunk(int blocks, int blockBytes, ByteString digest) {}
-
   ErasureCodingTask(DataContext context, EncodeTask task) throws SkerryException {
     this.context = context;
+    this.reader = new CiphertextReader(context.nodes());
     this.task = task;
     try {
       this.scheme = new ErasureScheme(task.getDataShards(), task.getParityShards());
@@ -94,34 +82,22 @@ final class ErasureCodingTask {
   /// Reads the chunk and splits its encrypted blocks, unmodified, into data shards. Some are empty
   /// if the chunk has fewer blocks than data shards.
   private List<List<byte[]>> readDataShards() throws SkerryException, InterruptedException {
-    List<byte[]> all = readAuthenticReplica();
+    LocatedChunk source = LocatedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
+    var chunk =
+        new CiphertextReader.Expected(blocks, task.getBlockBytes(), task.getCiphertextDigest());
+    List<String> failures = new ArrayList<>();
+    List<byte[]> all =
+        reader
+            .readAuthentic(source, chunk, failures)
+            .orElseThrow(
+                () ->
+                    taskFailure(
+                        "no intact replica is readable (" + String.join("; ", failures) + ')'));
     List<List<byte[]>> shards = new ArrayList<>();
     for (int i = 0; i < scheme.data(); i++) {
       shards.add(all.subList(scheme.firstBlock(blocks, i), scheme.firstBlock(blocks, i + 1)));
     }
     return shards;
-  }
-
-  /// Reads replicas until one matches the writer's digest. A malicious node can alter blocks while
-  /// preserving their CRCs.
-  private List<byte[]> readAuthenticReplica() throws SkerryException, InterruptedException {
-    LocatedChunk source = LocatedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
-    ExpectedChunk chunk =
-        new ExpectedChunk(blocks, task.getBlockBytes(), task.getCiphertextDigest());
-    List<String> failures = new ArrayList<>();
-    for (ChunkReplica member : context.nodes().readOrder(source.members())) {
-      Optional<List<byte[]>> replica = read(List.of(member), chunk, List.of(), failures);
-      if (replica.isPresent()) {
-        return replica.get();
-      }
-    }
-    throw taskFailure("no intact replica is readable (" + String.join("; ", failures) + ')');
-  }
-
-  private static ByteString digest(List<byte[]> blocks, int blockBytes) {
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
-    blocks.forEach(block -> hasher.addBlock(block, 0, block.length));
-    return ByteString.copyFrom(hasher.finish().toBytes());
   }
 
   private List<byte[]> computeParity(List<List<byte[]>> data, int shard) {
@@ -172,9 +148,12 @@ final class ErasureCodingTask {
       List<LocatedChunk> written = LocatedChunk.of(task.getReadGrantsList(), task.getNodesList());
       for (int i = 0; i < written.size(); i++) {
         List<String> failures = new ArrayList<>();
-        ExpectedChunk shard =
-            new ExpectedChunk(shards.get(i).size(), blockBytes, digest(shards.get(i), blockBytes));
-        if (read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
+        var shard =
+            new CiphertextReader.Expected(
+                shards.get(i).size(),
+                blockBytes,
+                CiphertextReader.digest(shards.get(i), blockBytes));
+        if (reader.read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
           throw taskFailure("shard " + i + " cannot be read back (" + failures.get(0) + ')');
         }
         verified.add(
@@ -206,56 +185,6 @@ final class ErasureCodingTask {
     ChunkUpload.Summary sum =
         new ChunkUpload.Summary(shard.size() * blockBytes, (int) chunkCrc.getValue(), bytes);
     upload.end(sum);
-  }
-
-  /// Reads all encrypted blocks of a chunk and verifies their digest.
-  ///
-  /// @param reusable the expected blocks, or empty if unknown; identical blocks share these arrays
-  /// @param failures receives the reason if the result is empty
-  private Optional<List<byte[]>> read(
-      List<ChunkReplica> members, ExpectedChunk chunk, List<byte[]> reusable, List<String> failures)
-      throws InterruptedException {
-    int count = chunk.blocks();
-    int blocksPerRead = Math.max(1, FileRange.MAX_BYTES / chunk.blockBytes());
-    List<byte[]> read = new ArrayList<>(count);
-    Deque<BlockRequest> requests = new ArrayDeque<>();
-    Deque<HedgedRead> pendingReads = new ArrayDeque<>();
-    try {
-      int planned = 0;
-      while (read.size() < count) {
-        while (planned < count && pendingReads.size() < MAX_CONCURRENT_READS) {
-          int next = Math.min(blocksPerRead, count - planned);
-          BlockRequest request = new BlockRequest(members, planned, next, chunk.blockBytes());
-          requests.add(request);
-          pendingReads.add(HedgedRead.start(request, context.nodes()));
-          planned += next;
-        }
-        EncryptedBlocks blocks = new EncryptedBlocks(requests.remove());
-        if (!blocks.read(pendingReads.remove())) {
-          failures.add(blocks.failures());
-          return Optional.empty();
-        }
-        for (ByteBuffer block : blocks.all()) {
-          byte[] bytes = reusable.isEmpty() ? new byte[0] : reusable.get(read.size());
-          if (!block.equals(ByteBuffer.wrap(bytes))) {
-            bytes = new byte[block.remaining()];
-            block.get(bytes);
-          }
-
-          read.add(bytes);
-        }
-      }
-    } finally {
-      pendingReads.forEach(HedgedRead::cancel);
-    }
-    // Blocks that equal the expected ones share their arrays and need no hashing.
-    if (!read.equals(reusable) && !digest(read, chunk.blockBytes()).equals(chunk.digest())) {
-      context.nodes().markSuspect(members.get(0));
-      CorruptionReport.send(members.get(0), context.nodes());
-      failures.add(members.get(0).name() + ": digest mismatch");
-      return Optional.empty();
-    }
-    return Optional.of(read);
   }
 
   private SkerryException taskFailure(String reason) {

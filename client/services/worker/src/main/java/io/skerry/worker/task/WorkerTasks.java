@@ -11,10 +11,14 @@ import io.skerry.proto.rpc.ClaimTaskReply;
 import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.EncodeTask;
+import io.skerry.proto.rpc.PackResult;
+import io.skerry.proto.rpc.PackTask;
 import io.skerry.proto.rpc.ReencryptTask;
+import io.skerry.proto.rpc.ReportPackRequest;
 import io.skerry.proto.rpc.ReportRewriteFailureRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +30,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class WorkerTasks {
   private final MetadataCalls calls;
   private final DataContext context;
+  private final StoreRegistry stores;
 
   /// @param skerry returned by [Skerry#connect] for a worker identity; the caller closes it
-  public WorkerTasks(Skerry skerry) {
+  public WorkerTasks(Skerry skerry, StoreRegistry stores) {
+    this.stores = stores;
     ClusterConnection connection = (ClusterConnection) skerry;
     this.calls = connection.calls();
     this.context = connection.data();
@@ -42,6 +48,8 @@ public final class WorkerTasks {
     COMPACTED,
     /// A chunk was erasure-coded.
     ENCODED,
+    /// A pack in an external store was written, checked or repaired.
+    PACKED,
     /// The task's result was discarded because of a concurrent change.
     CONFLICT
   }
@@ -59,6 +67,9 @@ public final class WorkerTasks {
     ClaimTaskReply claimed = claim(group);
     if (claimed.hasReencrypt()) {
       return reencrypt(group, claimed.getReencrypt());
+    }
+    if (claimed.hasPack()) {
+      return pack(group, claimed);
     }
     if (!claimed.hasCompact() && !claimed.hasEncode()) {
       calls.sessions().end(Sessions.scope(group));
@@ -89,6 +100,44 @@ public final class WorkerTasks {
 
   private static boolean isConflict(SkerryException e) {
     return e.errorCode() == ErrorCode.VERSION_CONFLICT || e.errorCode() == ErrorCode.STALE;
+  }
+
+  /// Runs a pack task, and renews its lease meanwhile because a store can be arbitrarily slow.
+  private Step pack(int group, ClaimTaskReply claimed) throws SkerryException {
+    PackTask task = claimed.getPack();
+    ReportPackRequest running =
+        ReportPackRequest.newBuilder().setGroup(group).setPack(task.getPack()).build();
+    Thread renewal =
+        Thread.ofVirtual().name("pack-lease").start(() -> renew(running, claimed.getLeaseMillis()));
+    PackResult result;
+    try {
+      result = new PackWorker(task, new CiphertextReader(context.nodes()), stores).run();
+    } catch (IOException e) {
+      String reason = String.valueOf(e.getMessage());
+      report(running.toBuilder().setFailure(reason).build());
+      throw new SkerryException(ErrorCode.UNAVAILABLE, "", reason, e);
+    } finally {
+      renewal.interrupt();
+    }
+    report(running.toBuilder().setResult(result).build());
+    long bytes = task.getKind() == PackTask.Kind.CHECK ? 0 : result.getContent().getBytes();
+    return new Step(Result.PACKED, bytes, Duration.ZERO);
+  }
+
+  private void renew(ReportPackRequest running, int leaseMillis) {
+    try {
+      while (true) {
+        Thread.sleep(leaseMillis / 3);
+        report(running);
+      }
+    } catch (InterruptedException | SkerryException e) {
+      // The task has ended, or has lost its lease and its result will be rejected.
+    }
+  }
+
+  private void report(ReportPackRequest request) throws SkerryException {
+    calls.queryGroup(
+        Sessions.scope(request.getGroup()), TaskServiceGrpc.getReportPackMethod(), request);
   }
 
   /// Rewrites the ranges concurrently, so that their commits share log entries.

@@ -19,9 +19,12 @@ import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.Role;
+import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -93,7 +96,11 @@ final class P6ErasureCodingTaskTest {
           node.toBuilder().setUp(node.getNode() == 1).setSite(node.getNode() == 3 ? "far" : ""));
     }
     cluster.tasks().setTask(task.build());
-    assertEquals(WorkerTasks.Result.ENCODED, new WorkerTasks(cluster.skerry()).runNext(1).result());
+    try (var stores = new StoreRegistry("test", Role.WORKER, Optional.empty())) {
+      assertEquals(
+          WorkerTasks.Result.ENCODED,
+          new WorkerTasks(cluster.skerry(), stores).runNext(1).result());
+    }
   }
 
   private byte[] readShards() throws IOException {
