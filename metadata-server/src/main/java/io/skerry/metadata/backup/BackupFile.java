@@ -1,7 +1,10 @@
 package io.skerry.metadata.backup;
 
 import io.skerry.metadata.codec.CodecException;
+import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.LogEntryCodec;
+import io.skerry.metadata.codec.RowCodec;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.security.KeyStore;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -102,6 +105,15 @@ public final class BackupFile implements AutoCloseable {
       return Optional.of(LogEntryCodec.decode(ByteBuffer.wrap(PartCompression.expand(plaintext))));
     } catch (CodecException e) {
       throw invalidBackup("part " + partNumber + " cannot be read by this version", e);
+    }
+  }
+
+  /// Decodes a row of a batch that [#next] returned.
+  public static Row decode(EncodedChange change) throws IOException {
+    try {
+      return RowCodec.decode(change.table(), change.body());
+    } catch (CodecException e) {
+      throw new IOException("cannot decode a row in the backup: " + e.getMessage(), e);
     }
   }
 

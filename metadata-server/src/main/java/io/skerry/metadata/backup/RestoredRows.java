@@ -16,6 +16,7 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Session;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -80,7 +81,10 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
       case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> Optional.empty();
-      case EXTERNAL_STORE, PACK -> Optional.of(row);
+      case EXTERNAL_STORE -> Optional.of(row);
+      // No worker will finish the upload. The object, if any, is deleted as unknown.
+      case PACK ->
+          ((Pack) row).state() == Pack.State.UPLOADING ? Optional.empty() : Optional.of(row);
       case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY -> Optional.empty();
       case WRITE_DELEGATIONS, USED_INODES -> Optional.empty();
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();

@@ -6,6 +6,7 @@ import io.skerry.metadata.backup.BackupFile;
 import io.skerry.metadata.backup.BackupHeader;
 import io.skerry.metadata.backup.BackupRetention;
 import io.skerry.metadata.backup.RestoredRows;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.raft.RestoredSnapshot;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
@@ -18,12 +19,14 @@ import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Creates the initial metadata servers of a new cluster incarnation from a backup. Writes the same
 /// directories as {@link ClusterInit}, plus each group's restored state as its initial Raft
@@ -34,28 +37,46 @@ final class ClusterRestore {
   private final InstantSource clock;
   private final InitSpec spec;
 
+  /// Opens the backup to restore.
+  interface Source {
+    BackupFile open(KeyStore masterKeys) throws IOException;
+  }
+
+  /// Builds the transformation of the backup's rows from the one that every restore needs.
+  interface Transformation {
+    Function<Row, Optional<Row>> extending(RestoredRows common);
+  }
+
   ClusterRestore(InstantSource clock, InitSpec spec) {
     this.dirs = new ServerDirectories(random, clock);
     this.clock = clock;
     this.spec = spec;
   }
 
+  /// Restores a file that contains only metadata.
+  ClusterInit.Result run(Path file) throws StartRefusedException {
+    return run(masterKeys -> BackupFile.open(file, masterKeys), common -> common::transform);
+  }
+
   /// @throws StartRefusedException if the specification is invalid, or the backup is corrupt or
   ///   needs another master key; partial output is removed
-  ClusterInit.Result run(Path file) throws StartRefusedException {
-    ServerDirectories.refuseExisting(spec);
+  ClusterInit.Result run(Source source, Transformation rows) throws StartRefusedException {
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
+    if (Files.exists(scratch)
+        && spec.metadata().stream().noneMatch(it -> Files.exists(it.directory().resolve("conf")))) {
+      deleteOutput(); // of an interrupted restore
+    }
+    ServerDirectories.refuseExisting(spec);
     boolean done = false;
     try {
       KeyStore masterKeys = KeyStore.open(spec.masterKey());
-      try (BackupFile backup = BackupFile.open(file, masterKeys)) {
-        ClusterInit.Result result = restore(backup, new KeyRing(masterKeys), scratch);
+      try (BackupFile backup = source.open(masterKeys)) {
+        ClusterInit.Result result = restore(backup, new KeyRing(masterKeys), rows, scratch);
         done = true;
         return result;
       }
     } catch (IOException | KeyServiceException e) {
-      throw new StartRefusedException(
-          RefusalCode.OFFLINE_COMMAND_FAILED, Subject.CLUSTER, String.valueOf(e.getMessage()), e);
+      throw failure(e);
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
           RefusalCode.OFFLINE_COMMAND_FAILED,
@@ -65,15 +86,28 @@ final class ClusterRestore {
     } finally {
       delete(scratch);
       if (!done) {
-        for (InitSpec.Server server : spec.metadata()) {
-          delete(server.directory().resolve("data"));
-          delete(server.directory().resolve("conf"));
-        }
+        deleteOutput();
       }
     }
   }
 
-  private ClusterInit.Result restore(BackupFile backup, KeyRing keys, Path scratch)
+  static StartRefusedException failure(Exception cause) {
+    return new StartRefusedException(
+        RefusalCode.OFFLINE_COMMAND_FAILED,
+        Subject.CLUSTER,
+        String.valueOf(cause.getMessage()),
+        cause);
+  }
+
+  private void deleteOutput() throws StartRefusedException {
+    for (InitSpec.Server server : spec.metadata()) {
+      delete(server.directory().resolve("data"));
+      delete(server.directory().resolve("conf"));
+    }
+  }
+
+  private ClusterInit.Result restore(
+      BackupFile backup, KeyRing keys, Transformation rows, Path scratch)
       throws IOException, GeneralSecurityException, StartRefusedException {
     BackupHeader header = backup.header();
     // The new incarnation must exceed the old one even if the clock is behind.
@@ -83,10 +117,11 @@ final class ClusterRestore {
             header.cluster(), incarnation, header.dataGroups(), Optional.empty());
     List<MetadataConfig> configs = ServerDirectories.configs(spec, cluster);
     RestoredRoot root = new RestoredRoot(spec, keys, random);
-    RestoredRows transformer =
+    RestoredRows common =
         new RestoredRows(
             incarnation, header.id(), clock.millis() + BackupRetention.COMPLETE.toMillis());
-    try (RestoredStates states = new RestoredStates(scratch, cluster, root, transformer)) {
+    try (RestoredStates states =
+        new RestoredStates(scratch, cluster, root, rows.extending(common))) {
       states.load(backup);
       CertificateAuthority ca = root.ca();
       List<String> voters =

@@ -39,7 +39,7 @@ public final class Main {
   private static final String ERROR_PREFIX = "skerry metadata: ";
   private static final String USAGE =
       "usage: --config FILE | init --spec FILE | simulate --spec FILE | recover FILE KEY DATA..."
-          + " | issue-cert ROLE NAME DIR KEY DATA";
+          + " | issue-cert ROLE NAME DIR KEY DATA | describe-backup SOURCE | restore SPEC SOURCE";
 
   private Main() {}
 
@@ -64,18 +64,22 @@ public final class Main {
       if (args.length == 3 && args[0].equals("init") && args[1].equals("--spec")) {
         return init(Path.of(args[2]));
       }
+      if (args.length == 2 && args[0].equals("describe-backup")) {
+        return print(List.of(StoreRestore.describe(StoreRestoreSpec.read(Path.of(args[1])))));
+      }
+      if (args.length == 3 && args[0].equals("restore")) {
+        StoreRestoreSpec source = StoreRestoreSpec.read(Path.of(args[2]));
+        return print(
+            StoreRestore.run(source, InitSpec.read(Path.of(args[1])), InstantSource.system()));
+      }
       if (args.length == 3 && args[0].equals("simulate") && args[1].equals("--spec")) {
-        Daemon.printAndClose(
-            FileDescriptor.out, String.join("\n", SimulationTool.lines(Path.of(args[2]))));
-        return 0;
+        return print(SimulationTool.lines(Path.of(args[2])));
       }
       if (args.length > 3 && args[0].equals("recover")) {
         List<Path> data = Stream.of(args).skip(3).map(Path::of).toList();
-        List<String> report =
+        return print(
             QuorumLossRecovery.run(
-                Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
-        Daemon.printAndClose(FileDescriptor.out, String.join("\n", report));
-        return 0;
+                Path.of(args[1]), Path.of(args[2]), data, InstantSource.system()));
       }
       if (args.length == 6 && args[0].equals("issue-cert")) {
         new OfflineCertificateIssuer(args[1], args[2], Path.of(args[3]))
@@ -93,6 +97,14 @@ public final class Main {
       Daemon.printAndClose(FileDescriptor.err, prefix + e);
       return 1;
     }
+  }
+
+  /// Prints the result of an offline tool and returns its exit code.
+  private static int print(List<String> lines) {
+    if (!lines.isEmpty()) {
+      Daemon.printAndClose(FileDescriptor.out, String.join("\n", lines));
+    }
+    return 0;
   }
 
   /// Runs `init --spec FILE` in the current process.

@@ -2,12 +2,9 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.backup.BackupFile;
-import io.skerry.metadata.backup.RestoredRows;
-import io.skerry.metadata.codec.CodecException;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
-import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.View;
@@ -19,20 +16,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// The temporary stores into which the metadata groups are loaded during a restore.
 final class RestoredStates implements AutoCloseable {
   private final Path directory;
   private final ServerDirectories.Cluster cluster;
   private final RestoredRoot root;
-  private final RestoredRows transformer;
+  private final Function<Row, Optional<Row>> transformer;
   private final Map<Integer, MetadataStore> states = new TreeMap<>();
 
   RestoredStates(
       Path directory,
       ServerDirectories.Cluster cluster,
       RestoredRoot root,
-      RestoredRows transformer) {
+      Function<Row, Optional<Row>> transformer) {
     this.directory = directory;
     this.cluster = cluster;
     this.root = root;
@@ -52,25 +50,17 @@ final class RestoredStates implements AutoCloseable {
       }
       List<Row> rows = new ArrayList<>();
       for (EncodedChange change : next.get().changes()) {
-        Row row = decode(change);
+        Row row = BackupFile.decode(change);
         if (group == 0) {
           root.observe(row);
         }
-        transformer.transform(row).ifPresent(rows::add);
+        transformer.apply(row).ifPresent(rows::add);
       }
       put(group, rows);
     }
     put(0, root.additionalRows());
     for (int group = 1; group <= cluster.dataGroups(); group++) {
       put(group, List.of()); // even an empty store needs an applied index
-    }
-  }
-
-  private static Row decode(EncodedChange change) throws IOException {
-    try {
-      return RowCodec.decode(change.table(), change.body());
-    } catch (CodecException e) {
-      throw new IOException("cannot decode a row in the backup: " + e.getMessage(), e);
     }
   }
 

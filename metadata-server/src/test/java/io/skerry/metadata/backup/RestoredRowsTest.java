@@ -18,6 +18,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Session;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -99,6 +100,13 @@ class RestoredRowsTest {
     assertEquals(List.of(), restored(RetainedChunk.class));
     assertEquals(Optional.empty(), transformer.transform(SampleRows.CHUNK_ROW.withLiveBytes(0)));
     assertEquals(Optional.of(SampleRows.CHUNK_ROW), transformer.transform(SampleRows.CHUNK_ROW));
+  }
+
+  @Test
+  void unfinishedUploadsAreDropped() {
+    Pack pack = new Pack(ChunkId.of(1, 1, 1), 1, 1, Pack.State.STORED, Pack.Content.NONE, 0, 0);
+    assertEquals(Optional.of(pack), transformer.transform(pack));
+    assertEquals(Optional.empty(), transformer.transform(pack.withState(Pack.State.UPLOADING, 0)));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -46,6 +47,8 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SetBackupScheduleReply;
 import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.Role;
+import io.skerry.store.StoreException;
+import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +62,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
+  private final StoreRegistry stores;
   private final ServerCursors<ReadBackupReply> backupCursors = new ServerCursors<>();
   private final ServerCursors<CheckReply> fsckCursors = new ServerCursors<>();
 
@@ -67,6 +71,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
+    this.stores = shared.stores();
   }
 
   @Override
@@ -129,8 +134,33 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   }
 
   private FinalizeRestoreReply finalizeRestore(FinalizeRestoreRequest request) {
-    var _ = submitAudited("FinalizeRestore", request.getId(), FinalizeRestore::new);
-    return FinalizeRestoreReply.getDefaultInstance();
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    var _ = calls.read(root, view -> view.index());
+    return Audit.recordChange(
+        "FinalizeRestore",
+        () -> {
+          // Markers first: if a store fails, nothing is deleted and the request can be repeated.
+          if (resolver.snapshot().isRestorePending()) {
+            resolver.snapshot().stores().forEach(this::takeOwnership);
+          }
+          mutations.submit(root, caller, request.getId(), new FinalizeRestore(caller));
+          return FinalizeRestoreReply.getDefaultInstance();
+        });
+  }
+
+  private void takeOwnership(ExternalStore store) {
+    try {
+      stores.takeOwnership(store.id());
+    } catch (StoreException e) {
+      throw RpcException.invalid(
+          "the restore was not finalized: cannot take over "
+              + e.getMessage()
+              + (e.kind() == StoreException.Kind.DENIED
+                  ? ""
+                  : "; if it is lost, run: skerry store remove --force " + store.name()));
+    }
   }
 
   /// Submits and audits an administrative command. Returns the first ID of its outcome, or 0 if

@@ -13,8 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/// Options of `init` and `backup restore` that specify the initial metadata servers and the output
-/// directory.
+/// Options that specify the initial metadata servers and the output directory.
 final class InitialServers {
   private static final Pattern SERVER =
       Pattern.compile("([a-z0-9-]+)=([^:@\\[]+|\\[[^@\\]]+])(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
@@ -33,6 +32,11 @@ final class InitialServers {
   private String directory = "skerry";
 
   NewCluster cluster(CommandContext context) {
+    return cluster(context, directory, metadata);
+  }
+
+  /// @param metadata the values of `--metadata`
+  static NewCluster cluster(CommandContext context, String directory, List<String> metadata) {
     List<NewCluster.Server> servers = metadata.stream().map(InitialServers::parseServer).toList();
     return new NewCluster(
         new MetadataTool(context.serverJvm()), context.normalizedPath(directory), servers);
@@ -65,6 +69,10 @@ final class InitialServers {
   static void printNextSteps(Terminal terminal, NewCluster cluster, RegisteredIdentity admin) {
     JoinCommand.printOtherDefault(terminal, admin);
     terminal.line("identity admin added to " + admin.configFile());
+    printStartCommands(terminal, cluster);
+  }
+
+  static void printStartCommands(Terminal terminal, NewCluster cluster) {
     terminal.line("next, run skerry server metadata --config FILE on each metadata server:");
     for (NewCluster.Server server : cluster.servers()) {
       terminal.line("  " + server.name() + ": " + cluster.config(server));

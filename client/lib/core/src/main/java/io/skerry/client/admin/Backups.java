@@ -64,6 +64,10 @@ public interface Backups {
   /// @throws SkerryException INVALID_ARGUMENT if a value is out of range
   void setSchedule(BackupSchedule schedule) throws SkerryException;
 
-  /// Confirms a restore, allowing storage nodes to delete data that was written after the backup.
+  /// Confirms a restore. The cluster takes over its external stores from the original, and then
+  /// deletes the data that was written after the backup and the backups that [#list] does not show.
+  ///
+  /// @throws SkerryException if the cluster was not restored, or a store is unavailable or
+  ///   read-only; nothing is deleted then
   void finalizeRestore() throws SkerryException;
 }

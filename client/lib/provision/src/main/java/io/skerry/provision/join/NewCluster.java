@@ -1,11 +1,15 @@
 package io.skerry.provision.join;
 
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Yaml;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.provision.KeyImport;
 import io.skerry.provision.NodeFiles;
-import io.skerry.provision.ProvisionException;
+import io.skerry.provision.launch.BackupDescription;
 import io.skerry.provision.launch.MetadataTool;
+import io.skerry.provision.launch.StoreBackupSource;
+import io.skerry.provision.launch.StoreRestoreListener;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +24,7 @@ import java.util.stream.IntStream;
 
 /// Writes the directories of a cluster's first metadata servers, from scratch or from a backup, and
 /// adds the identity `admin` to the user's configuration file. The methods throw
-/// [ProvisionException] if an input is unusable or the metadata server's `init` fails.
+/// `ProvisionException` if an input is unusable or the metadata server's `init` fails.
 ///
 /// @param dir receives a directory for each server, `keys` and `admin`
 public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
@@ -54,7 +58,10 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
   public RegisteredIdentity create(
       Optional<String> name, int dataGroups, Optional<Path> existingKey) throws IOException {
     if (existingKey.isPresent()) {
-      importMasterKey(existingKey.get());
+      try (KeyImport keys = beginKeyImport()) {
+        keys.addMasterKey(existingKey.get());
+        keys.keep();
+      }
     }
     Map<String, Object> values = new HashMap<>(Map.of("dataGroups", dataGroups));
     name.ifPresent(chosen -> values.put("cluster", chosen));
@@ -66,7 +73,7 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
   /// @param backup a file or a pipe
   /// @param key a master key file with the key that was active when the backup was created
   public RegisteredIdentity restore(Path backup, Path key) throws IOException {
-    requireReadable(backup);
+    KeyImport.requireReadable(backup);
     if (Files.isRegularFile(backup)) {
       return restoreFile(backup.toRealPath(), key);
     }
@@ -80,34 +87,53 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
   }
 
   private RegisteredIdentity restoreFile(Path backup, Path key) throws IOException {
-    boolean copied = !Files.exists(masterKey());
-    importMasterKey(key);
-    String cluster = "";
-    try {
-      cluster = initialize(Map.of("backup", backup.toString()), RESTORE_TIMEOUT_SECONDS);
-    } finally {
-      if (copied && cluster.isEmpty()) {
-        Files.delete(masterKey()); // do not leave a possibly wrong key behind
-      }
-    }
-    return register(cluster);
-  }
-
-  private void importMasterKey(Path source) throws IOException {
-    requireReadable(source);
-    Path key = masterKey();
-    if (!Files.exists(key)) {
-      createDirectories();
-      DurableFiles.replace(key, Files.readString(source), FileProtection.PRIVATE);
-    } else if (Files.mismatch(key, source) >= 0) {
-      throw ProvisionException.of(key + ": already contains a different key; choose another --dir");
+    try (KeyImport keys = beginKeyImport()) {
+      keys.addMasterKey(key);
+      String cluster = initialize(Map.of("backup", backup.toString()), RESTORE_TIMEOUT_SECONDS);
+      keys.keep();
+      return register(cluster);
     }
   }
 
-  private static void requireReadable(Path file) {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw ProvisionException.of(file + ": not a readable file");
+  /// Creates the servers of a cluster from its backup in an external store. The user's
+  /// configuration file is not changed, because the original cluster may still be in use.
+  ///
+  /// @return the value of `SKERRY_DIR` that selects the new servers and their administrator
+  public Path restore(StoreBackupSource requested, StoreRestoreListener listener)
+      throws IOException {
+    try (KeyImport keys = beginKeyImport()) {
+      StoreBackupSource source = requested.importInto(keys);
+      BackupDescription backup = tool.describe(source);
+      listener.started(backup);
+      tool.restore(
+          writeSpec(Map.of()), source.pinnedTo(backup), /* standalone= */ false, listener::warning);
+      keys.keep();
+      return writeAdminProfile(backup.cluster());
     }
+  }
+
+  private Path writeAdminProfile(String cluster) throws IOException {
+    Object files =
+        Map.of("certificate", "certificate.pem", "key", "key.pem", "ca", "authority.pem");
+    Map<String, Object> profile =
+        Map.of(
+            "cluster",
+            cluster,
+            "servers",
+            addresses(),
+            "identity",
+            "admin",
+            "identities",
+            Map.of("admin", files));
+    Path admin = dir.resolve("admin");
+    DurableFiles.replace(
+        admin.resolve(LocalClusterFile.FILE), Yaml.text(profile), FileProtection.READABLE);
+    return admin;
+  }
+
+  private KeyImport beginKeyImport() throws IOException {
+    createDirectories();
+    return new KeyImport(masterKey());
   }
 
   private void createDirectories() throws IOException {
@@ -117,13 +143,16 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
 
   /// Completes the spec file, runs `init` on it and returns the cluster name.
   private String initialize(Map<String, Object> values, int timeoutSeconds) throws IOException {
+    return tool.initialize(writeSpec(values), timeoutSeconds);
+  }
+
+  private Path writeSpec(Map<String, Object> values) throws IOException {
     Map<String, Object> spec = new TreeMap<>(values);
     spec.put("masterKey", masterKey().toString());
     spec.put("metadata", IntStream.range(0, servers.size()).mapToObj(this::serverSpec).toList());
     spec.put("admin", Map.of("name", "admin", "directory", dir.resolve("admin").toString()));
     createDirectories();
-    return tool.initialize(
-        Files.writeString(dir.resolve("init.yaml"), Yaml.text(spec)), timeoutSeconds);
+    return Files.writeString(dir.resolve("init.yaml"), Yaml.text(spec));
   }
 
   private Map<String, Object> serverSpec(int index) {
@@ -148,10 +177,13 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
         dir.resolve(server.name()).toString());
   }
 
+  private List<String> addresses() {
+    return servers.stream().map(it -> it.address().toString()).toList();
+  }
+
   private RegisteredIdentity register(String cluster) throws IOException {
-    List<String> addresses = servers.stream().map(it -> it.address().toString()).toList();
     return IdentityRegistration.register(
         tool.jvm().environment(),
-        new IdentityRegistration.Entry(cluster, addresses, "admin", dir.resolve("admin")));
+        new IdentityRegistration.Entry(cluster, addresses(), "admin", dir.resolve("admin")));
   }
 }

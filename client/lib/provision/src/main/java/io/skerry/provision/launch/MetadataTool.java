@@ -1,5 +1,6 @@
 package io.skerry.provision.launch;
 
+import io.skerry.client.config.Yaml;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import java.io.IOException;
@@ -7,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Runs the offline commands of the metadata server in a subprocess. Each method throws
 /// [ProvisionException] if its command fails.
@@ -47,6 +50,39 @@ public record MetadataTool(ServerJvm jvm) {
       throw ProvisionException.of("interrupted");
     } finally {
       Files.deleteIfExists(outputFile);
+    }
+  }
+
+  /// Finds a backup in an external store and checks that the master key decrypts it.
+  public BackupDescription describe(StoreBackupSource source) throws IOException {
+    List<String> lines = new ArrayList<>();
+    runWithSpec(List.of("describe-backup"), source.spec(), lines::add);
+    return BackupDescription.of(Yaml.parse("the backup's description", String.join("\n", lines)));
+  }
+
+  /// Like [#initialize], but restores a backup from an external store.
+  ///
+  /// @param standalone whether the metadata server will have a single storage node and worker, with
+  ///   the names that [#describe] returns
+  /// @param warnings receives a line for each setting that these servers cannot satisfy
+  public void restore(
+      Path spec, StoreBackupSource source, boolean standalone, Consumer<String> warnings)
+      throws IOException {
+    Map<String, Object> values = source.spec();
+    values.put("standalone", standalone);
+    runWithSpec(List.of("restore", spec.toString()), values, warnings);
+  }
+
+  /// Runs a command whose last argument is a file with these values.
+  private void runWithSpec(
+      List<String> arguments, Map<String, Object> values, Consumer<String> output)
+      throws IOException {
+    Path file = Files.createTempFile("skerry-source", ".yaml");
+    try {
+      Files.writeString(file, Yaml.text(values));
+      run(Stream.concat(arguments.stream(), Stream.of(file.toString())).toList(), output);
+    } finally {
+      Files.deleteIfExists(file);
     }
   }
 

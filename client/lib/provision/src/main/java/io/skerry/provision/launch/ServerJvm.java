@@ -85,8 +85,9 @@ public record ServerJvm(Path distribution, ProcessEnvironment environment) {
   public List<String> command(ServerRole role, List<String> arguments) {
     List<String> userOptions = userOptions();
     List<String> options = new ArrayList<>();
-    // RSA key generation in `init` is several times slower without the optimizing compiler.
-    if (!hasOption(userOptions, COMPILER_OPTION) && !arguments.contains("init")) {
+    // RSA key generation is several times slower without the optimizing compiler.
+    boolean generatesKeys = arguments.contains("init") || arguments.contains("restore");
+    if (!hasOption(userOptions, COMPILER_OPTION) && !generatesKeys) {
       options.addAll(role == ServerRole.WORKER ? CIPHERS_FIRST : QUICK_COMPILER);
     }
     Path cache = cache(role);

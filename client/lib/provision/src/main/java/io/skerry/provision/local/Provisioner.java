@@ -7,6 +7,7 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
@@ -84,6 +85,12 @@ public final class Provisioner {
       }
     }
     return servers.stream().allMatch(server -> placed.contains(server.name()));
+  }
+
+  /// Returns whether any namespace may store data at a site.
+  boolean hasNamespaceAt(String site) throws SkerryException {
+    return admin.cluster().namespaces().stream()
+        .anyMatch(it -> it.get(NamespaceSetting.SITES).allows(site));
   }
 
   /// Creates the users alice and bob and the namespace /demo, unless they exist. Everybody is a

@@ -11,10 +11,6 @@ import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout.Description;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -36,7 +32,6 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   private static final int DEFAULT_PORT = 9400;
   private static final int MAX_PORT = 65_535 - 22;
-  private static final int CONNECT_MILLIS = 5_000;
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(90);
 
@@ -114,6 +109,10 @@ public final class StandaloneDirectory implements AutoCloseable {
             RefusalCode.DIRECTORY_FOREIGN,
             dir + " contains a multi-process cluster; start it with: skerry dev start");
       }
+    } else if (StandaloneRestore.isMarked(layout)) {
+      throw ProvisionException.refusal(
+          RefusalCode.DIRECTORY_FOREIGN,
+          "the restore into " + dir + " has not finished; run skerry backup restore again");
     } else if (Files.exists(dir)) {
       Set<String> allowed = new HashSet<>(StandaloneFiles.FILES);
       allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.CREATION_MARKER));
@@ -138,73 +137,16 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   private void initialize(Options options, LocalLayout.Initializer initializer) throws IOException {
     List<LocalNode> nodes =
-        plan(
+        StandaloneNodes.plan(
+            StandaloneNodes.NAMES,
             options.host().orElse(LocalNode.HOST),
-            options.port().orElse(DEFAULT_PORT),
+            StandaloneNodes.ports(options.port().orElse(DEFAULT_PORT)),
             options.site().orElse("a"));
-    for (LocalNode node : nodes) {
-      requireReachable(node.bindHost(), node.host(), node.port());
-      requireReachable(node.bindHost(), node.host(), node.joinPort());
-      requireReachable(LocalNode.HOST, LocalNode.HOST, node.statusPort());
-    }
     layout.beginCreation();
     Files.createFile(marker());
     String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
     syncConfiguration(layout.dir());
     layout.write(new Description(name, nodes, options.demo()));
-  }
-
-  /// Returns the three nodes of a standalone server.
-  ///
-  /// @param port the first port; the others have the same offsets as in a multi-machine
-  ///   installation. 0 selects free ports
-  private static List<LocalNode> plan(String host, int port, String site) {
-    List<Integer> ports =
-        port == 0
-            ? Stream.generate(LocalLayout.PORTS::allocate).limit(6).toList()
-            : List.of(port, port + 1, port + 2, port + 10, port + 12, port + 22);
-    return List.of(
-        new LocalNode(
-            "m1",
-            ServerRole.METADATA,
-            site,
-            "r1",
-            ports.get(0),
-            ports.get(1),
-            ports.get(2),
-            0,
-            host,
-            true),
-        new LocalNode(
-            "s1", ServerRole.STORAGE, site, "r1", ports.get(3), 0, ports.get(4), 0, host, true),
-        new LocalNode("w1", ServerRole.WORKER, site, "r1", 0, 0, ports.get(5), 0, host, true));
-  }
-
-  /// The addresses cannot be changed later, so they are tested before they are stored.
-  private static void requireReachable(String bindHost, String host, int port) {
-    if (port == 0) {
-      return;
-    }
-    InetSocketAddress address = new InetSocketAddress(host, port);
-    if (host.isEmpty() || address.isUnresolved() || address.getAddress().isAnyLocalAddress()) {
-      throw ProvisionException.usage(
-          "--host " + host + ": not a name or address that other machines can connect to");
-    }
-    try (ServerSocket server =
-            new ServerSocket(port, 1, new InetSocketAddress(bindHost, port).getAddress());
-        Socket client = new Socket()) {
-      server.setSoTimeout(CONNECT_MILLIS);
-      client.connect(address, CONNECT_MILLIS);
-      server.accept().close();
-    } catch (BindException e) {
-      throw ProvisionException.refusal(
-          RefusalCode.PORT_UNAVAILABLE,
-          "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
-    } catch (IOException e) {
-      throw ProvisionException.refusal(
-          RefusalCode.CONFIGURATION_INVALID,
-          "--host " + host + " does not reach this machine: " + e.getMessage());
-    }
   }
 
   private void requireUnchanged(Options options) {
@@ -237,7 +179,8 @@ public final class StandaloneDirectory implements AutoCloseable {
   }
 
   /// Starts the storage node and the worker, and marks the server as ready. On the first start they
-  /// join the cluster and the first namespace is created. The metadata server must be running.
+  /// join the cluster and, unless it was restored, the first namespace is created. The metadata
+  /// server must be running.
   public void startNodes(NodeStarter starter) throws IOException {
     if (Files.exists(marker())) {
       provision(starter);
@@ -262,21 +205,23 @@ public final class StandaloneDirectory implements AutoCloseable {
       }
       if (description.demo()) {
         members.createDemo(1, /* history= */ true);
-      } else {
+      } else if (!StandaloneRestore.isMarked(layout)) {
         members.ensureNamespace(NamespaceSpec.of(NAMESPACE), 1);
       }
       layout.write(description);
       syncConfiguration(layout.dir());
-      List<LocalNode> storage = List.of(node(ServerRole.STORAGE));
-      new Deadline(STEP_TIMEOUT, "the creation of placement groups")
-          .await(() -> members.arePlaced(storage), () -> {});
+      LocalNode storage = node(ServerRole.STORAGE);
+      if (members.hasNamespaceAt(storage.site())) {
+        new Deadline(STEP_TIMEOUT, "the creation of placement groups")
+            .await(() -> members.arePlaced(List.of(storage)), () -> {});
+      }
     }
     Files.delete(marker());
   }
 
   /// Makes keys and configuration durable before any data depends on them. Lock files are skipped:
   /// closing a second descriptor would release a POSIX lock.
-  private static void syncConfiguration(Path directory) throws IOException {
+  static void syncConfiguration(Path directory) throws IOException {
     for (Path entry : list(directory)) {
       String name = String.valueOf(entry.getFileName());
       if (name.endsWith("lock") || name.equals("data") || name.equals("lost+found")) {
@@ -295,7 +240,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     DurableFiles.sync(directory);
   }
 
-  private static List<Path> list(Path directory) throws IOException {
+  static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.toList();
     }

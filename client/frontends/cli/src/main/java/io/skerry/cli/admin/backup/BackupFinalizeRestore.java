@@ -1,24 +1,35 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.cli.shell.DeleteConfirmation;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
-/// Ends the quarantine of unreferenced chunks that follows a restore.
+/// Makes a restored cluster the successor of the original.
 @Command(
     name = "finalize-restore",
-    header = "Confirm a restore and delete unreferenced data.",
+    header = "Confirm a restore, resume backups and delete unreferenced data.",
     description =
-        "After a restore, storage nodes may hold data that was written after the backup or deleted"
-            + " before it. This command deletes that data. Other backups of the original cluster"
-            + " can then no longer be restored.",
+        "A restored cluster only reads its stores and deletes nothing that another backup may"
+            + " need. This command takes over the stores, so that the original cluster can no"
+            + " longer write to them. It then deletes all data written after the restored backup,"
+            + " and the backups that skerry backup list does not show. Never run it in a"
+            + " rehearsal.",
     footer = {"  skerry --as admin backup finalize-restore"})
 public final class BackupFinalizeRestore extends AdminCommand {
+  @Mixin private final DeleteConfirmation confirmation = new DeleteConfirmation();
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    confirmation.require(
+        terminal(),
+        "finalize",
+        "the data written after the restored backup and every backup that skerry backup list does"
+            + " not show, and locks the original cluster out of its stores (never do this in a"
+            + " rehearsal)");
     cluster.backups().finalizeRestore();
-    printLine("restore finalized; unreferenced chunks are being deleted");
+    printLine("restore finalized; unreferenced data is being deleted");
   }
 }

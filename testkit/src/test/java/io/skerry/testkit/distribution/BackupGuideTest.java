@@ -1,0 +1,114 @@
+package io.skerry.testkit.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Executes the guide "Back up and restore" on a standalone server with default settings. The
+/// server's directory is deleted, and two users compare what their devices see before and after.
+@Tag("e2e")
+class BackupGuideTest {
+  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
+
+  /// Defines `as USER COMMAND`, which runs on that user's device, `serve` and `inventory DIR`.
+  private static final String PREAMBLE =
+      """
+      export PATH=$PWD:$PATH HOME=$PWD SKERRY_DIR=$PWD/skerry-data; mkdir safe nas
+      trap 'skerry dev wipe --dir rehearsal; skerry dev wipe' EXIT
+      as() ( mkdir -p home/$1; export HOME=$PWD/home/$1; cd; \
+      unset SKERRY_DIR SKERRY_CONFIG XDG_STATE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR; eval "$2" )
+      serve() { : >server.log; skerry server standalone "$@" 2>server.log >>nodes.log & \
+      until grep ready server.log; do kill -0 $! || { cat server.log; return 1; }; \
+      sleep 0.2; done; }
+      inventory() { mkdir $1 && as alice "skerry get -r /data/team ../../$1/team" \
+      && skerry get -r /data/.snapshots/monday/team $1/monday \
+      && skerry version list /data/team/large >$1/versions \
+      && skerry version cat /data/team/large $(awk 'END {print $1}' $1/versions) >$1/oldest \
+      && skerry getfacl /data/team/large /data/team/private >$1/permissions; }
+      """;
+
+  private static final String POPULATE =
+      """
+      serve --port 0
+      for u in alice bob; do skerry user invite $u >invitation && as $u "$(cat invitation)"; done
+      skerry mkdir /data/team && skerry share add /data/team user:alice --write
+      skerry share add /data/team user:bob --read
+      mkdir home/alice/team && cd home/alice/team && echo inline >note && echo secret >private \
+      && head -c 100000 /dev/urandom >small && head -c 3000000 /dev/urandom >large && cd -
+      as alice 'skerry sync team /data/team && skerry chmod go= /data/team/private'
+      skerry snapshot create data monday
+      as alice 'rm team/small; head -c 2M /dev/urandom >team/large; skerry sync team /data/team'
+      inventory before && cmp before/oldest before/monday/large
+      """;
+
+  private static final String CHECK_REHEARSAL =
+      """
+      diff -r before/team rehearsal-files/team
+      cmp owner nas/skerry/*/owner && test ! -e $SKERRY_CONFIG
+      """;
+
+  private static final String LOSE_SERVER =
+      """
+      as alice 'echo later >team/later; skerry sync team /data/team'
+      kill -9 $!; wait $!; rm -r skerry-data
+      """;
+
+  private static final String COMPARE =
+      """
+      inventory after && diff -r before after
+      as bob 'skerry cat /data/team/note'       # prints "inline"
+      as bob 'skerry cat /data/team/private'    # fails with "Permission denied"
+      as bob 'skerry rm /data/team/note'        # fails with "Permission denied"
+      as alice 'skerry sync team /data/team && skerry cat /data/team/later' # prints "later"
+      skerry backup finalize-restore            # fails with "--yes"
+      """;
+
+  /// The restored server takes backups again, and no longer depends on the store.
+  private static final String CHECK_SUCCESSOR =
+      """
+      skerry backup create --store nas && skerry backup verify && skerry fsck
+      skerry recall /data/team && mv nas unmounted
+      skerry cat /data/team/large | cmp - before/team/large
+      """;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void storeAndMasterKeyRestoreFilesHistoryAndPermissions() throws Exception {
+    String guide = Files.readString(Transcript.REPOSITORY.resolve("docs/guides/backup.md"));
+    List<String> blocks = BLOCK.matcher(guide).results().map(it -> local(it.group(1))).toList();
+    assertEquals(5, blocks.size());
+    String script =
+        String.join(
+            "",
+            PREAMBLE,
+            POPULATE,
+            blocks.get(0),
+            blocks.get(1),
+            "cp nas/skerry/*/owner .\n",
+            blocks.get(2),
+            CHECK_REHEARSAL,
+            LOSE_SERVER,
+            blocks.get(3),
+            COMPARE,
+            blocks.get(4),
+            CHECK_SUCCESSOR);
+    Transcript.run(directory, script.lines().toList());
+  }
+
+  private static String local(String commands) {
+    return commands
+        .replace("/mnt/nas", "$PWD/nas")
+        .replace("/safe", "$PWD/safe")
+        .replace("skerry server standalone", "serve")
+        .replace("finalize-restore", "finalize-restore --yes");
+  }
+}
