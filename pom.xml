@@ -75,7 +75,7 @@
     <!-- JVM flags required by RocksDB, Netty and JRaft; the launcher uses the same ones. The common pool is
          enlarged because tests submit blocking tasks to it, and on two cores it defaults to one thread for all test
          classes. -->
-    <test.flags>${test.jvm} -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
+    <test.flags>${test.jvm} -Daws.disableEc2Metadata=true -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
     <!-- These variables would direct commands started by tests to the developer's own cluster. -->
     <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_STATE_HOME</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>

@@ -102,8 +102,7 @@ final class ServerDirectories {
     values.put("initialPeers", voters);
     values.put("masterKey", masterKey(spec, server));
     values.put(
-        "storeCredentials",
-        masterKey(spec, server).resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE));
+        "storeCredentials", SharedKeys.storeCredentials(server.directory(), spec.masterKey()));
     values.put("bootstrap", cluster.bootstrap());
     String text = ConfigTemplate.render(MetadataConfig.class, values);
     return ConfigBinder.parse(MetadataConfig.class, server.node(), text, Path.of(""));

@@ -19,6 +19,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -178,6 +179,12 @@ final class S3Store implements Backend {
       }
       conditionalWrites = e.statusCode() != 501;
       return Optional.empty();
+    } catch (SdkClientException e) {
+      // A server may reject the condition by closing the connection while the body is being sent.
+      if (request.ifNoneMatch() != null && head(request.key()).isPresent()) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 
@@ -254,21 +261,22 @@ final class S3Store implements Backend {
 
   @Override
   public Optional<ObjectInfo> stat(String key) throws StoreException {
-    return run(
-        "s3:GetObject",
-        key,
-        _ -> {
-          try {
-            HeadObjectResponse head = client.headObject(it -> it.bucket(bucket).key(root + key));
-            long size = Objects.requireNonNullElse(head.contentLength(), 0L);
-            return Optional.of(new ObjectInfo(key, size, tag(head.eTag())));
-          } catch (S3Exception e) {
-            if (e.statusCode() == 404) {
-              return Optional.empty();
-            }
-            throw e;
-          }
-        });
+    return run("s3:GetObject", key, _ -> head(root + key))
+        .map(
+            it ->
+                new ObjectInfo(
+                    key, Objects.requireNonNullElse(it.contentLength(), 0L), tag(it.eTag())));
+  }
+
+  private Optional<HeadObjectResponse> head(String fullKey) {
+    try {
+      return Optional.of(client.headObject(it -> it.bucket(bucket).key(fullKey)));
+    } catch (S3Exception e) {
+      if (e.statusCode() == 404) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.skerry.store;
 
 import io.skerry.proto.types.ChunkId;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,11 +24,6 @@ public final class StoreKeys {
     /// Returns the prefix of the backup's objects.
     public String prefix() {
       return backups() + incarnation + "-" + id + "/";
-    }
-
-    /// Returns the key of a metadata part. Parts are numbered from 1.
-    public String part(int number) {
-      return prefix() + String.format(Locale.ROOT, "%06d", number);
     }
 
     public String manifest() {

@@ -30,6 +30,7 @@ public @interface Requires {
     FUSE,
     FAKETIME,
     PROMTOOL,
+    MINIO,
     ATTRIBUTE_TOOLS
   }
 
@@ -55,6 +56,7 @@ public @interface Requires {
         case BROWSER -> Prerequisites.programs("chromium", "chromedriver");
         case FUSE -> Prerequisites.fuse();
         case PROMTOOL -> Prerequisites.programs("promtool");
+        case MINIO -> Prerequisites.programs("minio");
         case FAKETIME -> Prerequisites.programs("faketime");
         case ATTRIBUTE_TOOLS -> Prerequisites.programs("getfacl", "setfacl", "setfattr", "setpriv");
       }

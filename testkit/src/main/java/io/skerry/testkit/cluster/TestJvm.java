@@ -19,6 +19,7 @@ public final class TestJvm {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
+          "-Daws.disableEc2Metadata=true",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.leakDetection.level=disabled",
           "-XX:+UseSerialGC",

@@ -51,8 +51,7 @@ public final class NodeFiles {
 
   /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.
   ///
-  /// @param masterKey path of the master key file, which only metadata servers read; every server
-  ///   looks for store credentials beside it
+  /// @param masterKey path of the master key file; read only by metadata servers
   /// @param learner whether a metadata server joins as a learner
   public static void writeServer(
       Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
@@ -66,7 +65,7 @@ public final class NodeFiles {
     values.put("node", identity.name());
     values.put("site", identity.site());
     values.put("statusListen", addresses.status());
-    values.put("storeCredentials", masterKey.resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE));
+    values.put("storeCredentials", SharedKeys.storeCredentials(dir, masterKey));
     if (role != ServerRole.WORKER) {
       values.put("rack", identity.rack());
       values.put("listen", addresses.listen());

@@ -101,7 +101,8 @@ public final class StoreHandlers implements BindableService {
       throw RpcException.invalid("--region must be the name of a region, such as eu-central-1");
     }
     if (!store.getSite().matches("([a-z0-9][a-z0-9-]{0,62})?")) {
-      throw RpcException.invalid("--site must be 1 to 63 lower-case letters, digits and hyphens");
+      throw RpcException.invalid(
+          "--store-site must be 1 to 63 lower-case letters, digits and hyphens");
     }
     try {
       StoreUrl url = StoreUrl.parse(store.getUrl());

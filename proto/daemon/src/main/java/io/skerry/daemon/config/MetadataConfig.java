@@ -45,7 +45,8 @@ public record MetadataConfig(
             defaultValue = "false")
         boolean learner,
     TlsFiles tls,
-    @Key(doc = SharedKeys.STORE_CREDENTIALS) Optional<Path> storeCredentials,
+    @Key(doc = SharedKeys.STORE_CREDENTIALS, defaultValue = SharedKeys.DEFAULT_STORE_CREDENTIALS)
+        Optional<Path> storeCredentials,
     @Key(
             doc =
                 "Master key file, which protects all other keys. Keep a copy outside the"

@@ -1,5 +1,7 @@
 package io.skerry.daemon.config;
 
+import java.nio.file.Path;
+
 /// Defaults and descriptions of the keys that occur in more than one file.
 public final class SharedKeys {
   public static final String DEFAULT_SITE = "a";
@@ -9,8 +11,8 @@ public final class SharedKeys {
   public static final String DEFAULT_PLACEMENT_GROUPS = "16";
   public static final String DEFAULT_REBALANCE_THRESHOLD = "10";
 
-  /// Name of the credentials file that new servers expect in the directory of the master key.
   public static final String STORE_CREDENTIALS_FILE = "store-credentials";
+  static final String DEFAULT_STORE_CREDENTIALS = "conf/" + STORE_CREDENTIALS_FILE;
 
   static final String CLUSTER =
       "Name of the cluster. Data and certificates of another cluster are rejected.";
@@ -33,4 +35,13 @@ public final class SharedKeys {
   static final String SIZED = " If unset, follows the machine.";
 
   private SharedKeys() {}
+
+  /// Returns the `storeCredentials` of a new server. The nodes of a standalone server or local
+  /// cluster, in `DIR/nodes`, share one file beside the master key in `DIR/keys`.
+  public static Path storeCredentials(Path serverDirectory, Path masterKey) {
+    Path nodes = serverDirectory.resolve("..").normalize();
+    return nodes.endsWith("nodes") && masterKey.normalize().startsWith(nodes.resolveSibling("keys"))
+        ? masterKey.resolveSibling(STORE_CREDENTIALS_FILE)
+        : Path.of(DEFAULT_STORE_CREDENTIALS);
+  }
 }

@@ -17,7 +17,8 @@ public record StorageConfig(
     @Key(doc = SharedKeys.STATUS_LISTEN) HostPort statusListen,
     @Key(doc = SharedKeys.METADATA_SERVERS) List<HostPort> metadataServers,
     TlsFiles tls,
-    @Key(doc = SharedKeys.STORE_CREDENTIALS) Optional<Path> storeCredentials,
+    @Key(doc = SharedKeys.STORE_CREDENTIALS, defaultValue = SharedKeys.DEFAULT_STORE_CREDENTIALS)
+        Optional<Path> storeCredentials,
     @Key(
             doc =
                 "Directory for chunks. For several disks, a list of existing directories,"

@@ -13,7 +13,8 @@ public record WorkerConfig(
     @Key(doc = SharedKeys.STATUS_LISTEN) HostPort statusListen,
     @Key(doc = SharedKeys.METADATA_SERVERS) List<HostPort> metadataServers,
     TlsFiles tls,
-    @Key(doc = SharedKeys.STORE_CREDENTIALS) Optional<Path> storeCredentials,
+    @Key(doc = SharedKeys.STORE_CREDENTIALS, defaultValue = SharedKeys.DEFAULT_STORE_CREDENTIALS)
+        Optional<Path> storeCredentials,
     WorkerResources resources) {
 
   /// Reads and validates the file.

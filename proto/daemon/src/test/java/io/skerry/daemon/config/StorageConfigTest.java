@@ -43,7 +43,7 @@ final class StorageConfigTest {
                 Path.of("/srv/s1/conf/c.pem"),
                 Path.of("/srv/s1/conf/k.pem"),
                 Path.of("/etc/skerry/a.pem")),
-            Optional.empty(),
+            Optional.of(Path.of("/srv/s1/conf/store-credentials")),
             List.of(Path.of("/srv/s1/data")),
             Optional.empty(),
             Optional.empty(),

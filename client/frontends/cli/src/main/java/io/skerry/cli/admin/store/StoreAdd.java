@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
       "The store is added only if every running server can use it. It receives only encrypted"
           + " data. The bucket must exist; a directory must have the same path on all servers.",
       "",
-      "The servers, not this command, need the S3 credentials: in their environment, or in the"
-          + " file store-credentials beside the master key, in the format of ~/.aws/credentials."
+      "The servers, not this command, need the S3 credentials: in their environment, or in a file"
+          + " in the format of ~/.aws/credentials. That file is conf/store-credentials on each server,"
+          + " or keys/store-credentials on a standalone server or local cluster."
     },
     footer = {
       "  skerry --as admin store add cold s3://acme-skerry/prod",
@@ -50,7 +51,7 @@ public final class StoreAdd extends AdminCommand {
   private Optional<String> region = Optional.empty();
 
   @Option(
-      names = "--site",
+      names = "--store-site",
       paramLabel = "SITE",
       description = "Site of the store, which lets it hold namespaces restricted to that site.")
   private Optional<String> site = Optional.empty();

@@ -1,0 +1,125 @@
+package io.skerry.store;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.proto.types.Role;
+import io.skerry.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The marker rules, as [StoreSetup] and [StoreRegistry] apply them.
+class StoreOwnershipTest {
+  private static final long ORIGINAL = 1;
+  private static final long RESTORED = 2;
+  private static final byte[] DATA = {1, 2, 3};
+
+  @TempDir Path dir;
+  @TempDir Path serverDirectory;
+  private final List<StoreRegistry> registries = new ArrayList<>();
+  private StoreInfo info;
+
+  @BeforeEach
+  void add() throws StoreException {
+    info = new StoreInfo(1, "nas", "file:" + dir.resolve("nas"), "", "", "");
+    setup(ORIGINAL).claim(info, List.of());
+  }
+
+  @AfterEach
+  void close() {
+    registries.forEach(StoreRegistry::close);
+  }
+
+  private StoreSetup setup(long incarnation) {
+    return new StoreSetup("cluster", incarnation, Optional.empty(), serverDirectory);
+  }
+
+  private StoreRegistry registry(long incarnation) {
+    var registry = new StoreRegistry("cluster", Role.WORKER, Optional.empty());
+    registries.add(registry);
+    registry.update(List.of(info), incarnation);
+    await().until(() -> !registry.status().isEmpty());
+    return registry;
+  }
+
+  private static void assertFails(Kind kind, Executable request) {
+    assertEquals(kind, assertThrows(StoreException.class, request).kind());
+  }
+
+  @Test
+  void aRestoredClusterOnlyReadsUntilItTakesOver() throws StoreException {
+    registry(ORIGINAL).forWriting(1).put("packs/a", DATA, 3, false);
+    StoreRegistry restored = registry(RESTORED);
+    ObjectStore store = restored.forReading(1);
+
+    assertEquals(List.of(new StoreStatus(1, true, "")), restored.status());
+    assertArrayEquals(DATA, store.get("packs/a"));
+    assertFails(Kind.NOT_OWNER, () -> restored.forWriting(1));
+    assertFails(Kind.NOT_OWNER, () -> store.delete("packs/a"));
+    assertFails(Kind.NOT_OWNER, () -> setup(RESTORED).claim(info, List.of(info)));
+    setup(RESTORED).release(info);
+    registry(ORIGINAL).forWriting(1);
+
+    restored.takeOwnership(1);
+
+    store.delete("packs/a");
+    assertEquals(List.of(new StoreStatus(1, false, "")), restored.status());
+    assertFails(Kind.NOT_OWNER, () -> registry(ORIGINAL).forWriting(1));
+  }
+
+  @Test
+  void anObjectCountsAsMissingOnlyBesideAnIntactMarker() throws IOException {
+    Path marker = dir.resolve("nas/cluster/owner");
+    Files.writeString(marker, Files.readString(marker).replace("incarnation: 1", "incarnation: 2"));
+    StoreRegistry registry = registry(RESTORED);
+    ObjectStore store = registry.forReading(1);
+
+    assertTrue(registry.status().getFirst().problem().contains("marker"));
+    assertFails(Kind.UNAVAILABLE, () -> registry.forWriting(1));
+    assertFails(Kind.UNAVAILABLE, () -> store.get("packs/a"));
+    assertFails(Kind.UNAVAILABLE, () -> store.stat("packs/a"));
+    assertFails(Kind.UNAVAILABLE, () -> store.list("packs/", "", 1));
+
+    setup(RESTORED).claim(info, List.of(info));
+
+    assertFails(Kind.NOT_FOUND, () -> store.get("packs/a"));
+    registry.forWriting(1);
+  }
+
+  @Test
+  void aLocationIsNotAddedTwiceOrOverOldData() throws IOException {
+    Path link = Files.createSymbolicLink(dir.resolve("link"), dir.resolve("nas"));
+    var alias = new StoreInfo(0, "alias", "file:" + link, "", "", "");
+    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(alias, List.of(info)));
+
+    registry(ORIGINAL).forWriting(1).put("packs/a", DATA, 3, false);
+    setup(ORIGINAL).release(info);
+    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(info, List.of()));
+  }
+
+  @Test
+  void aFailureIsReportedUntilAWriteSucceedsOrTheStoreIsRemoved() throws StoreException {
+    StoreRegistry registry = registry(ORIGINAL);
+    registry.reportFailure(1, "full");
+    assertEquals("full", registry.status().getFirst().problem());
+
+    registry.forWriting(1).put("packs/a", DATA, 3, false);
+    assertEquals("", registry.status().getFirst().problem());
+
+    registry.update(List.of(), ORIGINAL);
+    assertEquals(List.of(), registry.status());
+    assertFails(Kind.UNAVAILABLE, () -> registry.forReading(1));
+  }
+}
