@@ -42,12 +42,7 @@ final class NamespaceRows {
                     .setStoreName(it.storeName())
                     .setKeepLocalSeconds(it.keepLocal().map(Duration::toSeconds).orElse(-1L)));
     if (!r.roles().equals(Roles.OPEN)) {
-      row.setRoles(
-          RolesRow.newBuilder()
-              .setDefaultRole(r.roles().defaultRole().number())
-              .addAllUsers(rows(r.roles().users()))
-              .addAllGroups(rows(r.roles().groups()))
-              .addAllShares(r.roles().shares().stream().map(NamespaceRows::row).toList()));
+      row.setRoles(row(r.roles()));
     }
     return row.setId(r.id())
         .setName(r.name())
@@ -63,6 +58,7 @@ final class NamespaceRows {
         .setLeaderSite(r.leaderSite())
         .addAllSites(r.policy().sites().replicaSites())
         .addAllAsyncSites(r.policy().asyncSites())
+        .addAllCacheSites(r.cacheSites())
         .setWrappedKey(ByteString.copyFrom(r.wrappedKey()))
         .setKeyVersion(r.keyVersion())
         .setQuotaBytes(r.quota().bytes())
@@ -118,7 +114,8 @@ final class NamespaceRows {
             r.getHistoryMaxBytes(),
             r.getHistoryMaxRows()),
         new VersionPolicy(r.getVersions(), r.getVersionsMaxAgeSeconds()),
-        tiering(r));
+        tiering(r),
+        r.getCacheSitesList());
   }
 
   private static Optional<Namespace.Tiering> tiering(NamespaceRow r) {
@@ -127,6 +124,15 @@ final class NamespaceRows {
     return r.getStore() == 0
         ? Optional.empty()
         : Optional.of(new Namespace.Tiering(r.getStore(), r.getStoreName(), keepLocal));
+  }
+
+  private static RolesRow row(Roles roles) {
+    return RolesRow.newBuilder()
+        .setDefaultRole(roles.defaultRole().number())
+        .addAllUsers(rows(roles.users()))
+        .addAllGroups(rows(roles.groups()))
+        .addAllShares(roles.shares().stream().map(NamespaceRows::row).toList())
+        .build();
   }
 
   private static List<RoleRow> rows(SortedMap<Integer, NamespaceRole> roles) {

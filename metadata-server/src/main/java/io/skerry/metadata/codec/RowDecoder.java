@@ -368,7 +368,7 @@ final class RowDecoder {
         new Node.Location(r.getSite(), r.getRack()),
         r.getAddress(),
         r.getUp(),
-        new Node.Space(r.getCapacityBytes(), r.getFreeBytes()),
+        new Node.Space(r.getCapacityBytes(), r.getFreeBytes(), r.getCacheBytes()),
         Node.AdminState.ofNumber(r.getAdminState()),
         r.getMaintenanceUntilMillis(),
         r.getRevokedAtMillis());

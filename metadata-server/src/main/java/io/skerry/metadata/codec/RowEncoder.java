@@ -355,6 +355,7 @@ final class RowEncoder {
         .setUp(r.up())
         .setCapacityBytes(r.space().capacityBytes())
         .setFreeBytes(r.space().freeBytes())
+        .setCacheBytes(r.space().cacheBytes())
         .setAdminState(r.adminState().number())
         .setMaintenanceUntilMillis(r.maintenanceUntilMillis())
         .setRevokedAtMillis(r.revokedAtMillis())

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.health.HealthProblem;
@@ -175,10 +176,16 @@ final class InconsistencyReport {
         .toList();
   }
 
-  /// Counts the chunks that are lost or corrupt on one node and present on no other member.
+  /// Counts the chunks that are lost or corrupt on one node and present on no other member and in
+  /// no external store.
   private static long countWithoutGoodReplica(StateReader state, List<MissingReplica> corrupt) {
     return corrupt.stream()
-        .filter(missingReplica -> state.get(Chunk.key(missingReplica.chunk())).isPresent())
+        .filter(
+            missingReplica ->
+                state
+                    .get(Chunk.key(missingReplica.chunk()))
+                    .filter(chunk -> StoredCopies.repairSource(state, chunk).isEmpty())
+                    .isPresent())
         .filter(missingReplica -> isMissingEverywhere(state, missingReplica))
         .map(MissingReplica::chunk)
         .distinct()

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.rules.extent.ExtentSearch;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -176,9 +177,12 @@ public record OpenForRead(
 
   /// Returns a chunk as readers should see it. The replicas of an erasure-coded chunk are retained
   /// for backups and deleted without notice, so they are exposed only while a missing shard
-  /// prevents their deletion.
+  /// prevents their deletion. Shards are hidden while too few are available and a store has a copy.
   static Chunk chunkForReading(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
+    if (chunk.location() == Chunk.Location.SHARDS && StoredCopies.shouldReadCopy(state, chunk)) {
+      return chunk.asExternal();
+    }
     return chunk.hasReplicas() && ErasureCodedChunks.shouldReadShards(state, chunk)
         ? chunk.withShards(chunk.shardSet().orElseThrow(), /* keepReplicas= */ false)
         : chunk;

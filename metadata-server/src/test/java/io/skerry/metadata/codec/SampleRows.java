@@ -405,7 +405,8 @@ public final class SampleRows {
               Roles.OPEN,
               new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000),
               new VersionPolicy(100, 86_400),
-              Optional.of(new Namespace.Tiering(3, "cold", Optional.of(Duration.ZERO)))),
+              Optional.of(new Namespace.Tiering(3, "cold", Optional.of(Duration.ZERO))),
+              List.of("c")),
           new Node(
               4,
               "s4",

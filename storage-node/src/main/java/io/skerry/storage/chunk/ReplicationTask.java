@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param checksum CRC-32C of all encrypted blocks in order
 /// @param digest committed by the writer; a copy counts only if it matches
 /// @param rebuild for a shard, how to reconstruct it from other shards
+/// @param origin the copies in external stores; for a shard, those of its parent chunk
 public record ReplicationTask(
     ChunkKey key,
     int epoch,
@@ -18,12 +19,13 @@ public record ReplicationTask(
     int checksum,
     CiphertextDigest digest,
     List<Source> sources,
-    Optional<Rebuild> rebuild) {
+    Optional<Rebuild> rebuild,
+    Optional<ChunkOrigin> origin) {
   public ReplicationTask {
     sources = List.copyOf(sources);
   }
 
-  /// Creates a task without the option of reconstruction.
+  /// Creates a task that can use only its sources.
   public ReplicationTask(
       ChunkKey key,
       int epoch,
@@ -31,7 +33,14 @@ public record ReplicationTask(
       int checksum,
       CiphertextDigest digest,
       List<Source> sources) {
-    this(key, epoch, length, checksum, digest, sources, Optional.empty());
+    this(key, epoch, length, checksum, digest, sources, Optional.empty(), Optional.empty());
+  }
+
+  /// Returns whether only an external store can provide the data.
+  public boolean needsStore() {
+    return origin.isPresent()
+        && sources.isEmpty()
+        && rebuild.filter(it -> !it.shards().isEmpty()).isEmpty();
   }
 
   /// The other shards of a stripe. Any `scheme.data()` of them suffice to reconstruct

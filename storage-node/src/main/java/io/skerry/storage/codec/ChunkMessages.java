@@ -51,7 +51,8 @@ public final class ChunkMessages {
             operation,
             proof.getPrincipal(),
             node,
-            proof.getExpiresAtMillis());
+            proof.getExpiresAtMillis(),
+            proof.getOrigin());
     return new PresentedCapability(capability, proof.getKeyVersion(), proof.getMac().toByteArray());
   }
 
@@ -65,6 +66,7 @@ public final class ChunkMessages {
         .setOperation(capability.operation().number())
         .setPrincipal(capability.principal())
         .setExpiresAtMillis(capability.expiresAtMillis())
+        .setOrigin(capability.origin())
         .setKeyVersion(presented.keyVersion())
         .setMac(ByteString.copyFrom(presented.mac()))
         .build();

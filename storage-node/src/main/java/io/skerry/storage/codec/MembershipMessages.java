@@ -1,6 +1,8 @@
 package io.skerry.storage.codec;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkOriginInfo;
 import io.skerry.proto.rpc.FetchTask;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.MacKey;
@@ -9,10 +11,13 @@ import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.ShardRebuildInfo;
 import io.skerry.proto.rpc.ShardSourceInfo;
 import io.skerry.proto.types.Capability;
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.wire.PackMessages;
 import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.NodeKeys;
 import io.skerry.storage.chunk.PresentedCapability;
@@ -75,8 +80,9 @@ public final class MembershipMessages {
   /// @throws IllegalArgumentException if a grant has an unknown operation
   public static ReplicationTask replicationTask(FetchTask task) {
     ChunkKey key = new ChunkKey(task.getPg(), ChunkMessages.chunk(task.getChunk()));
-    Map<Integer, NodeAddress> addresses = new HashMap<>();
-    task.getNodesList().forEach(node -> addresses.put(node.getNode(), node));
+    Map<Integer, NodeAddress> addresses = byId(task.getNodesList());
+    ChunkId stored =
+        task.hasRebuild() ? ChunkMessages.chunk(task.getRebuild().getParent()) : key.chunk();
     return new ReplicationTask(
         key,
         task.getEpoch(),
@@ -84,7 +90,37 @@ public final class MembershipMessages {
         task.getChecksum(),
         CiphertextDigest.fromBytes(task.getCiphertextDigest().toByteArray()),
         sources(task.getSource(), addresses),
-        task.hasRebuild() ? Optional.of(rebuild(task, addresses)) : Optional.empty());
+        task.hasRebuild() ? Optional.of(rebuild(task, addresses)) : Optional.empty(),
+        task.hasOrigin() ? Optional.of(origin(stored, task.getOrigin())) : Optional.empty());
+  }
+
+  /// Decodes the origin of a verified capability; empty if the capability is for a replica.
+  public static Optional<ChunkOrigin> origin(Capability capability) {
+    if (capability.origin().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          origin(capability.chunk(), ChunkOriginInfo.parseFrom(capability.origin())));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the metadata service signed a malformed origin", e);
+    }
+  }
+
+  private static ChunkOrigin origin(ChunkId chunk, ChunkOriginInfo origin) {
+    return new ChunkOrigin(
+        chunk,
+        origin.getLength(),
+        origin.getChecksum(),
+        origin.getBlockBytes(),
+        origin.getPacksList().stream().map(PackMessages::fromProto).toList(),
+        sources(origin.getReplicas(), byId(origin.getNodesList())));
+  }
+
+  private static Map<Integer, NodeAddress> byId(List<NodeAddress> nodes) {
+    Map<Integer, NodeAddress> addresses = new HashMap<>();
+    nodes.forEach(node -> addresses.put(node.getNode(), node));
+    return addresses;
   }
 
   private static ReplicationTask.Rebuild rebuild(

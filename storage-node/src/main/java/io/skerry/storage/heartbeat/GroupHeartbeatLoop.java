@@ -108,18 +108,22 @@ final class GroupHeartbeatLoop implements AutoCloseable {
     List<ChunkKey> corrupt = executor.corruptReplicas().dueReports(group, MAX_CORRUPT_REPLICAS);
     List<ChunkKey> suspect = executor.corruptReplicas().suspects(group, MAX_SUSPECTS);
     List<TaskResults.Rejection> rejected = results.rejections();
-    if (backoff.skip(batch.size() + corrupt.size() + suspect.size() + rejected.size() > 0)) {
+    List<ChunkId> packs = executor.packReports().pending(group);
+    int reports = corrupt.size() + suspect.size() + rejected.size() + packs.size();
+    if (backoff.skip(batch.size() + reports > 0)) {
       return INTERVAL_MILLIS;
     }
     GroupHeartbeatRequest.Builder request = request(member, batch);
     corrupt.forEach(key -> request.addCorrupt(reference(key)));
     suspect.forEach(key -> request.addSuspect(reference(key)));
+    packs.forEach(pack -> request.addSuspectPacks(ChunkMessages.chunk(pack)));
     rejected.forEach(
         it -> request.addRejectedBuilder().setReplica(reference(it.key())).setNode(it.node()));
     GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request.build()));
     results.acknowledge(batch, rejected);
     executor.corruptReplicas().removeSuspects(suspect);
     executor.corruptReplicas().markReported(corrupt);
+    executor.packReports().markReported(packs);
     busyIntervalMillis =
         nextBusyIntervalMillis(busyIntervalMillis, executor.queued(), batch.size());
     digests.setRequests(reply.getDigestQueriesList());

@@ -66,6 +66,7 @@ public final class StorageMembership
             .setMacVersion(membership.map(it -> Collections.max(it.keys().keySet())).orElse(0))
             .setCapacityBytes(report.space().capacityBytes())
             .setFreeBytes(report.space().freeBytes())
+            .setCacheBytes(report.cacheBytes())
             .addAllFailedDisks(report.failedDisks())
             .addAllStores(stores.reports())
             .setTelemetry(report.telemetry())

@@ -15,6 +15,7 @@ import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
+import io.skerry.storage.transfer.PackReports;
 import io.skerry.transport.net.HeapBudget;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,7 @@ public final class TaskExecutor implements AutoCloseable {
   private static final int TARGET_SMALL_FETCHES = 8;
 
   private static final int MAX_SMALL_FETCHES = 64;
+  private static final int STORE_FETCHES = Math.min(8, MAX_FETCHES);
   private static final int SMALL_BYTES = 128 << 10;
   private static final int MAX_WAITING = 4_096;
 
@@ -64,6 +66,11 @@ public final class TaskExecutor implements AutoCloseable {
   private final FetchQueue fetches;
   private final FetchQueue smallFetches =
       new FetchQueue("fetch-small", new FetchConcurrency(TARGET_SMALL_FETCHES, MAX_SMALL_FETCHES));
+
+  /// Separate, so that a slow external store does not delay repair from other nodes.
+  private final FetchQueue storeFetches =
+      new FetchQueue("fetch-store", new FetchConcurrency(STORE_FETCHES, STORE_FETCHES));
+
   private final ThreadPoolExecutor deletes = newPool("delete-", 1);
   private final ThreadPoolExecutor readBacks;
   private final Semaphore deletePermits = new Semaphore(MAX_DELETES_IN_FLIGHT);
@@ -130,12 +137,18 @@ public final class TaskExecutor implements AutoCloseable {
       return;
     }
     queuedFetches.put(chunk, task);
-    FetchQueue queue = task.length() <= SMALL_BYTES ? smallFetches : fetches;
-    if (!queue.offer(
-        () -> runFetch(requireNonNullElse(queuedFetches.remove(chunk), task), results))) {
+    if (!queueFor(task)
+        .offer(() -> runFetch(requireNonNullElse(queuedFetches.remove(chunk), task), results))) {
       queuedFetches.remove(chunk);
       inProgress.remove(chunk);
     }
+  }
+
+  private FetchQueue queueFor(ReplicationTask task) {
+    if (task.needsStore()) {
+      return storeFetches;
+    }
+    return task.length() <= SMALL_BYTES ? smallFetches : fetches;
   }
 
   /// Verifies a replica on disk asynchronously. One that is absent or does not match the task is
@@ -253,24 +266,30 @@ public final class TaskExecutor implements AutoCloseable {
     return corruptReplicas;
   }
 
+  PackReports packReports() {
+    return fetcher.packReports();
+  }
+
   /// Returns the number of queued and running tasks.
   public int queued() {
     return inProgress.size();
   }
 
   public int activeFetches() {
-    return fetches.running() + smallFetches.running();
+    return fetches.running() + smallFetches.running() + storeFetches.running();
   }
 
   @Override
   public void close() {
     fetches.stop();
     smallFetches.stop();
+    storeFetches.stop();
     deletes.shutdownNow();
     readBacks.shutdownNow();
     try {
       boolean terminated = fetches.awaitTermination(STOP_SECONDS);
       terminated &= smallFetches.awaitTermination(STOP_SECONDS);
+      terminated &= storeFetches.awaitTermination(STOP_SECONDS);
       terminated &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       terminated &= readBacks.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       if (!terminated) {

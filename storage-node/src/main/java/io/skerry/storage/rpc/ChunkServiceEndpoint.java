@@ -22,8 +22,11 @@ public final class ChunkServiceEndpoint implements BindableService {
 
   private final ChunkCallContext context;
   private final ForwardingContext forwarding;
+  private final ProxyContext proxy;
 
-  public ChunkServiceEndpoint(ChunkCallContext context, ForwardingContext forwarding) {
+  public ChunkServiceEndpoint(
+      ChunkCallContext context, ForwardingContext forwarding, ProxyContext proxy) {
+    this.proxy = proxy;
     this.context = context;
     this.forwarding = forwarding;
   }
@@ -72,6 +75,7 @@ public final class ChunkServiceEndpoint implements BindableService {
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {
     new ReadCall(
             context,
+            proxy,
             PeerIdentity.CALLER.get(),
             (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames)
         .begin(request);

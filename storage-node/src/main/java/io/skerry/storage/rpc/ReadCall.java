@@ -6,12 +6,15 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.storage.cache.SiteCache;
 import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.storage.codec.MembershipMessages;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.transport.marshal.BulkMessage;
@@ -22,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Streams a range of a chunk to a reader. Frames are read from the store only while the transport
-/// is writable, so a slow reader occupies no thread and only a few frames of memory.
+/// is writable, so a slow reader occupies no thread and only a few frames of memory. If the
+/// capability has an origin, the frames come from the [SiteCache] instead.
 final class ReadCall implements StalledStreamMonitor.Stream {
   private static final Logger log = LoggerFactory.getLogger(ReadCall.class);
   private static final int FRAME_BYTES = 256 * 1024;
@@ -33,20 +37,27 @@ final class ReadCall implements StalledStreamMonitor.Stream {
   private static final int ON_READY_BYTES = 1 << 20;
 
   private final ChunkCallContext context;
+  private final ProxyContext proxy;
   private final PeerIdentity caller;
   private final PeerCertificate certificate = PeerCertificate.CURRENT.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
   private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private Optional<Range> range = Optional.empty();
+  private Optional<SiteCache.Reader> cached = Optional.empty();
   private long expiresAtMillis;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
 
+  /// Whether the call is waiting for a proxy permit or the origin, rather than for the reader.
+  private volatile boolean awaitingOrigin;
+
   ReadCall(
       ChunkCallContext context,
+      ProxyContext proxy,
       PeerIdentity caller,
       ServerCallStreamObserver<BulkMessage<ReadFrame>> frames) {
     this.context = context;
+    this.proxy = proxy;
     this.caller = caller;
     this.frames = frames;
   }
@@ -65,12 +76,17 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       var authorized =
           context.authorize(member, request.getCapability(), ChunkOperation.READ, caller);
       expiresAtMillis = authorized.capability().expiresAtMillis();
-      Runnable proceed = context.onWorker(() -> onAdmitted(authorized.key(), request));
+      Optional<ChunkOrigin> origin = MembershipMessages.origin(authorized.capability());
+      if (origin.isPresent()) {
+        awaitingOrigin = true;
+        waitingSince = context.nanoClock().getAsLong();
+      }
       StreamLimiter.Permit entry =
-          context
-              .reads()
+          (origin.isPresent() ? proxy.reads() : context.reads())
               .acquire(
-                  authorized.capability().principal(), proceed, context.onWorker(this::rejectBusy));
+                  authorized.capability().principal(),
+                  context.onWorker(() -> onAdmitted(authorized.key(), origin, request)),
+                  context.onWorker(() -> rejectBusy(origin)));
       permit = Optional.of(entry);
       if (closed) {
         entry.release();
@@ -80,36 +96,61 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     }
   }
 
-  private synchronized void rejectBusy() {
+  private synchronized void rejectBusy(Optional<ChunkOrigin> origin) {
     fail(
-        new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent reads on this node"),
+        origin.isPresent()
+            ? new ChunkRefusedException(
+                ErrorCode.ORIGIN_UNAVAILABLE,
+                "too many reads are waiting for " + proxy.cache().describe(origin.get()))
+            : new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent reads on this node"),
         "unknown");
   }
 
-  private synchronized void onAdmitted(ChunkKey key, ReadRequest request) {
+  private synchronized void onAdmitted(
+      ChunkKey key, Optional<ChunkOrigin> origin, ReadRequest request) {
     if (closed) {
       return;
     }
     if (request.getSuspect()) {
-      context.suspects().addClientReport(key);
+      origin.ifPresentOrElse(proxy.cache()::evict, () -> context.suspects().addClientReport(key));
       close();
       frames.onCompleted();
       return;
     }
     try {
-      ChunkRecord chunk =
-          context
-              .store()
-              .find(key)
-              .orElseThrow(
-                  () ->
-                      new ChunkRefusedException(
-                          ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
-      range = Optional.of(Range.of(chunk, request));
+      Range blocks = Range.of(describe(key, origin), request);
+      range = Optional.of(blocks);
+      cached =
+          origin.map(
+              it ->
+                  proxy.cache().open(it, blocks.end, () -> context.workers().execute(this::pump)));
       pump();
     } catch (RuntimeException e) {
       fail(e, key);
     }
+  }
+
+  private ChunkRecord describe(ChunkKey key, Optional<ChunkOrigin> origin) {
+    return origin
+        .map(it -> new ChunkRecord(key, it.length(), it.checksum(), it.blockBytes(), 0, 0))
+        .or(() -> context.store().find(key))
+        .orElseThrow(
+            () ->
+                new ChunkRefusedException(ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
+  }
+
+  /// Returns the next frame's blocks, or empty while they are being fetched from the origin.
+  private Optional<EncryptedRun> nextRun(Range remaining) {
+    int blocks = remaining.frameBlocks();
+    if (cached.isEmpty()) {
+      return Optional.of(context.store().read(remaining.chunk, remaining.next, blocks));
+    }
+    if (blocks == 0) {
+      throw new ChunkRefusedException(ErrorCode.INVALID_ARGUMENT, "the range is empty");
+    }
+    Optional<EncryptedRun> run = cached.get().poll(remaining.next, blocks);
+    awaitingOrigin = run.isEmpty();
+    return run;
   }
 
   private synchronized void pump() {
@@ -123,11 +164,16 @@ final class ReadCall implements StalledStreamMonitor.Stream {
         Membership member = context.requireServing(); // abort a long read if the lease has expired
         RevocationInterceptor.requireNotRevoked(context.membership(), certificate);
         requireUnexpired(member);
-        EncryptedRun run =
-            context.store().read(remaining.chunk, remaining.next, remaining.frameBlocks());
+        Optional<EncryptedRun> next = nextRun(remaining);
+        if (next.isEmpty()) {
+          break;
+        }
+        EncryptedRun run = next.get();
         int bytes = run.payload().remaining();
         frames.onNext(remaining.frame(run));
-        context.store().release(run); // gRPC has copied it into its own buffers
+        if (cached.isEmpty()) {
+          context.store().release(run); // gRPC has copied it into its own buffers
+        }
         context.counters().bytesRead().add(bytes);
         if (remaining.advance(run.checksums().size())) {
           close();
@@ -186,6 +232,20 @@ final class ReadCall implements StalledStreamMonitor.Stream {
   }
 
   @Override
+  public void onIdle() {
+    if (awaitingOrigin) {
+      context.workers().execute(this::keepAlive);
+    }
+  }
+
+  /// Lets the reader tell a slow origin from a hung node.
+  private synchronized void keepAlive() {
+    if (!closed && frames.isReady()) {
+      frames.onNext(BulkMessage.of(ReadFrame.getDefaultInstance()));
+    }
+  }
+
+  @Override
   public void abort() {
     context.workers().execute(this::failIfStalled);
   }
@@ -193,7 +253,11 @@ final class ReadCall implements StalledStreamMonitor.Stream {
   private synchronized void failIfStalled() {
     if (waitingSince != NOT_WAITING) {
       fail(
-          new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the reader has stalled"),
+          cached
+              .filter(_ -> awaitingOrigin)
+              .map(SiteCache.Reader::timeout)
+              .orElseGet(
+                  () -> new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the reader has stalled")),
           range.<Object>map(remaining -> remaining.chunk.key()).orElse("unknown"));
     }
   }
@@ -201,12 +265,14 @@ final class ReadCall implements StalledStreamMonitor.Stream {
   /// The blocks that remain to be sent.
   private static final class Range {
     private final ChunkRecord chunk;
+    private final int start;
     private final int end;
     private int next;
     private boolean first = true;
 
     private Range(ChunkRecord chunk, int next, int end) {
       this.chunk = chunk;
+      this.start = next;
       this.next = next;
       this.end = end;
     }
@@ -224,9 +290,10 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       return new Range(chunk, from, from + count);
     }
 
+    /// Frames end at the same blocks even after a short one, because clients split responses there.
     int frameBlocks() {
-      int blocksPerFrame = FRAME_BYTES / chunk.blockBytes();
-      return Math.min(end - next, Math.max(1, blocksPerFrame));
+      int blocksPerFrame = Math.max(1, FRAME_BYTES / chunk.blockBytes());
+      return Math.min(end - next, blocksPerFrame - (next - start) % blocksPerFrame);
     }
 
     BulkMessage<ReadFrame> frame(EncryptedRun run) {

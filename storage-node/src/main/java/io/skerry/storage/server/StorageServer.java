@@ -21,6 +21,7 @@ import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.storage.cache.SiteCache;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.disks.DiskSet;
@@ -32,6 +33,7 @@ import io.skerry.storage.heartbeat.TaskExecutor.FetchLimits;
 import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.ForwardingContext;
+import io.skerry.storage.rpc.ProxyContext;
 import io.skerry.storage.rpc.RevocationInterceptor;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.scrub.PriorityScrubQueue;
@@ -43,8 +45,11 @@ import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
+import io.skerry.storage.transfer.PackReader;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.storage.transfer.ReplicaReader;
 import io.skerry.store.StoreRegistry;
+import io.skerry.transport.cache.BlockFiles;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -71,6 +76,8 @@ public final class StorageServer implements Daemon.Server {
   private static final Logger log = LoggerFactory.getLogger(StorageServer.class);
 
   private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration PROXY_ADMISSION_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_WAITING_PROXY_READS = 1_024;
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   /// Few fetches run concurrently, so a stalled source delays the others.
@@ -130,13 +137,14 @@ public final class StorageServer implements Daemon.Server {
           register(
               new StorageMembership(leaders, disks, this::diskReport, this::hasFailed, stores));
       heartbeats = register(heartbeats(tls, leaders, metadata));
-      TaskExecutor tasks = register(taskExecutor(peers, stallMonitor(SOURCE_TIMEOUT, timer)));
+      ChunkFetcher.Links links = links(peers, timer);
+      TaskExecutor tasks = register(taskExecutor(links));
       GroupHeartbeatLoops groups =
           register(new GroupHeartbeatLoops(leaders, metadata, membership, tasks, first));
       ChunkCallContext calls = callContext(workers, timer);
       scrubbers =
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
-      port = register(openPort(tls, calls, peers, timer));
+      port = register(openPort(tls, calls, links, timer));
       bindMetrics(tls, calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
@@ -151,14 +159,52 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
+  private ChunkFetcher.Links links(PeerChannels peers, ScheduledExecutorService timer) {
+    return new ChunkFetcher.Links(
+        peers, stallMonitor(SOURCE_TIMEOUT, timer), new PackReader(stores));
+  }
+
   private ChunkPort openPort(
-      MutualTls tls, ChunkCallContext calls, PeerChannels peers, ScheduledExecutorService timer)
+      MutualTls tls,
+      ChunkCallContext calls,
+      ChunkFetcher.Links links,
+      ScheduledExecutorService timer)
       throws StartRefusedException {
-    var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
+    var forwarding = new ForwardingContext(links.channels(), stallMonitor(FORWARD_TIMEOUT, timer));
     var service =
         new ChunkPort.Service(
-            new ChunkServiceEndpoint(calls, forwarding), rpcMetrics, sizes.eventLoops());
+            new ChunkServiceEndpoint(calls, forwarding, proxyContext(links, timer)),
+            rpcMetrics,
+            sizes.eventLoops());
     return ChunkPort.open(config, tls, calls, service, connections(tls, calls.workers(), timer));
+  }
+
+  private ProxyContext proxyContext(ChunkFetcher.Links links, ScheduledExecutorService timer)
+      throws StartRefusedException {
+    var replicas = new ReplicaReader(links.channels(), links.stalls());
+    SiteCache cache = register(new SiteCache(links.packs(), replicas, cacheDirectory()));
+    cache.registerMetrics(metrics);
+    // Each read can hold several MiB. Waiting is better than failing over to a second cache.
+    return new ProxyContext(
+        cache,
+        streamLimiter(
+            "proxy-reads",
+            sizes.streams() / 2,
+            MAX_WAITING_PROXY_READS,
+            PROXY_ADMISSION_TIMEOUT,
+            timer));
+  }
+
+  private Optional<BlockFiles> cacheDirectory() throws StartRefusedException {
+    try {
+      return config.cache().directory().map(it -> BlockFiles.open(it, config.cache().bytes()));
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException(
+          RefusalCode.DIRECTORY_UNUSABLE,
+          Subject.storageNode(config.node()),
+          e.getMessage() + "; correct cache.directory in the configuration",
+          e);
+    }
   }
 
   private ServerConnections connections(
@@ -175,8 +221,8 @@ public final class StorageServer implements Daemon.Server {
     return connections;
   }
 
-  private TaskExecutor taskExecutor(PeerChannels peers, StalledStreamMonitor stalls) {
-    var fetcher = new ChunkFetcher(disks.store(), peers, counters, corruptReplicas, stalls);
+  private TaskExecutor taskExecutor(ChunkFetcher.Links links) {
+    var fetcher = new ChunkFetcher(disks.store(), links, counters, corruptReplicas);
     var limits = new FetchLimits(config.repair().maxRate().bytes(), disks.directories().size());
     return new TaskExecutor(
         disks.store(), fetcher, membership, disks::space, counters, corruptReplicas, limits);
@@ -204,6 +250,7 @@ public final class StorageServer implements Daemon.Server {
             });
     return new DiskReport(
         disks.space(),
+        config.cache().bytes(),
         disks.failedDisks(),
         disks.indexCorruption().orElse(""),
         NodeMetrics.telemetry(telemetry.report(), counters, disks));
@@ -319,11 +366,16 @@ public final class StorageServer implements Daemon.Server {
   }
 
   private StreamLimiter streamLimiter(String name, int streams, ScheduledExecutorService timer) {
+    return streamLimiter(name, streams, streams, ADMISSION_TIMEOUT, timer);
+  }
+
+  private StreamLimiter streamLimiter(
+      String name, int streams, int waiting, Duration timeout, ScheduledExecutorService timer) {
     StreamLimiter limiter =
         new StreamLimiter(
             streams,
-            streams,
-            ADMISSION_TIMEOUT,
+            waiting,
+            timeout,
             timer,
             principal ->
                 limitReporter.onExceeded(name, principal.substring(principal.indexOf('/') + 1)));

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
@@ -17,18 +18,18 @@ import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.transport.marshal.BulkMessage;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Executes a [ReplicationTask]: tries each source until one delivers the expected chunk, then
-/// falls back to rebuilding a shard. Blocking and thread-safe.
+/// falls back to rebuilding a shard, and finally to an external store. Blocking and thread-safe.
 public final class ChunkFetcher {
   private static final Logger log = LoggerFactory.getLogger(ChunkFetcher.class);
 
@@ -38,6 +39,9 @@ public final class ChunkFetcher {
   /// Stands for reconstruction in [SourceBackoff]; not a valid node name.
   private static final String OTHER_SHARDS = "";
 
+  /// Stands for the external stores in [SourceBackoff]; not a valid node name.
+  private static final String STORES = "external store";
+
   private final SourceBackoff backoff = new SourceBackoff(System::nanoTime);
   private final ChunkStore store;
   private final PeerChannels channels;
@@ -45,34 +49,44 @@ public final class ChunkFetcher {
   private final CorruptReplicas corruptReplicas;
   private final StalledStreamMonitor stalls;
   private final ShardRebuilder rebuilder;
+  private final PackReader packs;
   private final SourceLatencies latencies = new SourceLatencies();
   private final Semaphore rebuilds = new Semaphore(MAX_REBUILDS, true);
 
   /// @param networkNanos the part of the fetch's duration caused by link latency
   public record Fetched(ChunkRecord chunk, long networkNanos) {}
 
+  /// The connections to other nodes and to external stores.
+  ///
   /// @param stalls aborts a stalled source so that the next one is tried
+  public record Links(PeerChannels channels, StalledStreamMonitor stalls, PackReader packs) {}
+
   public ChunkFetcher(
-      ChunkStore store,
-      PeerChannels channels,
-      TrafficCounters counters,
-      CorruptReplicas corruptReplicas,
-      StalledStreamMonitor stalls) {
+      ChunkStore store, Links links, TrafficCounters counters, CorruptReplicas corruptReplicas) {
     this.corruptReplicas = corruptReplicas;
-    this.stalls = stalls;
+    this.stalls = links.stalls();
+    this.packs = links.packs();
     this.store = store;
-    this.channels = channels;
+    this.channels = links.channels();
     this.counters = counters;
     this.rebuilder = new ShardRebuilder(channels, stalls);
   }
 
-  /// Returns whether every way to obtain the chunk has recently produced corrupt data, so that the
-  /// task should be skipped for now.
+  /// Returns the packs that fetches and reads found missing or corrupt.
+  public PackReports packReports() {
+    return packs.reports();
+  }
+
+  /// Returns whether every way to obtain the chunk has recently produced corrupt data or is an
+  /// unavailable store, so that the task should be skipped for now.
   public boolean isDeferred(ReplicationTask task) {
-    if (!dueSources(task).isEmpty() || dueRebuild(task).isPresent()) {
+    if (!dueSources(task).isEmpty()
+        || dueRebuild(task).isPresent()
+        || dueOrigin(task).isPresent()) {
       return false;
     }
-    boolean hasSource = !task.sources().isEmpty() || task.rebuild().isPresent();
+    boolean hasSource =
+        !task.sources().isEmpty() || task.rebuild().isPresent() || task.origin().isPresent();
     return corruptReplicas.isKnownCorrupt(task.key()) || (hasSource && !hasLocalReplica(task));
   }
 
@@ -81,7 +95,12 @@ public final class ChunkFetcher {
   }
 
   private Optional<ReplicationTask.Rebuild> dueRebuild(ReplicationTask task) {
-    return task.rebuild().filter(_ -> backoff.isDue(task.key(), OTHER_SHARDS));
+    return task.rebuild()
+        .filter(it -> !it.shards().isEmpty() && backoff.isDue(task.key(), OTHER_SHARDS));
+  }
+
+  private Optional<ChunkOrigin> dueOrigin(ReplicationTask task) {
+    return task.origin().filter(it -> !packs.isPaused(it) && backoff.isDue(task.key(), STORES));
   }
 
   /// Returns once a replica that matches the task's digest is durable on this node.
@@ -98,7 +117,8 @@ public final class ChunkFetcher {
         channels.unresponsive().prioritize(dueSources(task), ReplicationTask.Source::name)) {
       try {
         return new Fetched(
-            copy(task, source), latencies.networkNanos(source.name(), task.length()));
+            copy(task, source.name(), () -> open(task, source)),
+            latencies.networkNanos(source.name(), task.length()));
       } catch (VerifiedRead.SourceMismatchException e) {
         counters.digestMismatches().increment();
         backoff.recordCorrupt(task.key(), source.name());
@@ -109,17 +129,49 @@ public final class ChunkFetcher {
         reasons.add(source.name() + ": " + ErrorTrailer.reason(e));
       }
     }
-    Optional<ReplicationTask.Rebuild> plan = dueRebuild(task);
-    if (plan.isPresent()) {
-      try {
-        return new Fetched(rebuild(task, plan.get()), 0);
-      } catch (ChunkRefusedException e) {
-        backOffIfCorrupt(task, OTHER_SHARDS, e);
-        reasons.add(e.getMessage());
-      }
+    return dueRebuild(task)
+        .flatMap(plan -> fromShards(task, plan, reasons))
+        .or(() -> dueOrigin(task).flatMap(origin -> fromStore(task, origin, reasons)))
+        .map(chunk -> new Fetched(chunk, 0))
+        .orElseThrow(
+            () ->
+                new ChunkRefusedException(
+                    ErrorCode.CHUNK_NOT_FOUND,
+                    "no source could provide " + task.key() + ": " + reasons));
+  }
+
+  private Optional<ChunkRecord> fromShards(
+      ReplicationTask task, ReplicationTask.Rebuild plan, List<String> reasons) {
+    try {
+      return Optional.of(rebuild(task, () -> rebuilder.rebuild(task, plan)));
+    } catch (ChunkRefusedException e) {
+      backOffIfCorrupt(task, OTHER_SHARDS, e);
+      reasons.add(e.getMessage());
+      return Optional.empty();
     }
-    throw new ChunkRefusedException(
-        ErrorCode.CHUNK_NOT_FOUND, "no source could provide " + task.key() + ": " + reasons);
+  }
+
+  private Optional<ChunkRecord> fromStore(
+      ReplicationTask task, ChunkOrigin origin, List<String> reasons) {
+    try {
+      return Optional.of(
+          task.rebuild().isPresent()
+              ? rebuild(
+                  task, () -> ShardRebuilder.encode(task, task.rebuild().get(), origin, packs))
+              : copy(task, STORES, () -> new PackFrames(packs, origin)));
+    } catch (VerifiedRead.SourceMismatchException e) {
+      counters.digestMismatches().increment();
+      backoff.recordCorrupt(task.key(), STORES);
+      packs.suspect(origin);
+      reasons.add(packs.describe(origin) + ": " + e.getMessage());
+    } catch (ChunkRefusedException e) {
+      if (e.code() == ErrorCode.CHECKSUM_MISMATCH) {
+        backoff.recordCorrupt(task.key(), STORES);
+        packs.suspect(origin);
+      }
+      reasons.add(e.getMessage());
+    }
+    return Optional.empty();
   }
 
   private void backOffIfCorrupt(ReplicationTask task, String source, RuntimeException failure) {
@@ -158,7 +210,7 @@ public final class ChunkFetcher {
     }
   }
 
-  private ChunkRecord rebuild(ReplicationTask task, ReplicationTask.Rebuild plan) {
+  private ChunkRecord rebuild(ReplicationTask task, Supplier<ShardRebuilder.RebuiltShard> shard) {
     try {
       rebuilds.acquire(); // bounded, because running rebuilds have deadlines
     } catch (InterruptedException e) {
@@ -166,7 +218,7 @@ public final class ChunkFetcher {
       throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e);
     }
     try {
-      return storeRebuilt(task, rebuilder.rebuild(task, plan));
+      return storeRebuilt(task, shard.get());
     } finally {
       rebuilds.release();
     }
@@ -190,18 +242,16 @@ public final class ChunkFetcher {
 
   /// Deletes a local replica only after verifying the source's entire replica (P6). The local one
   /// is checked again, because the source may send other data the second time.
-  private ChunkRecord copy(ReplicationTask task, ReplicationTask.Source source) {
+  private ChunkRecord copy(ReplicationTask task, String name, Supplier<Frames> source) {
     if (hasLocalReplica(task)) {
-      int blocks =
-          readFrom(source, task, frames -> new VerifiedRead(task, frames).forEachBlock(_ -> {}));
+      int blocks = read(source, frames -> new VerifiedRead(task, frames).forEachBlock(_ -> {}));
       Optional<ChunkRecord> intact = store.findVerified(task);
       if (intact.isPresent()) {
         return intact.get();
       }
-      drop(task, source.name(), blocks);
+      drop(task, name, blocks);
     }
-    ChunkRecord chunk =
-        readFrom(source, task, frames -> store(task, new VerifiedRead(task, frames)));
+    ChunkRecord chunk = read(source, frames -> store(task, new VerifiedRead(task, frames)));
     counters.chunksFetched().increment();
     return chunk;
   }
@@ -219,16 +269,24 @@ public final class ChunkFetcher {
     }
   }
 
-  private <T> T readFrom(
-      ReplicationTask.Source source,
-      ReplicationTask task,
-      Function<Iterator<BulkMessage<ReadFrame>>, T> consumer) {
+  private static <T> T read(Supplier<Frames> source, Function<Frames, T> consumer) {
+    try (Frames frames = source.get()) {
+      return consumer.apply(frames);
+    }
+  }
+
+  /// Starts reading from another node and measures its latency.
+  private Frames open(ReplicationTask task, ReplicationTask.Source source) {
     long startNanos = System.nanoTime();
-    try (SourceFrames frames = new SourceFrames(task, source, channels, stalls)) {
+    SourceFrames frames = new SourceFrames(task, source, channels, stalls);
+    try {
       if (frames.hasNext()) {
         latencies.record(source.name(), System.nanoTime() - startNanos);
       }
-      return consumer.apply(frames);
+      return frames;
+    } catch (RuntimeException e) {
+      frames.close();
+      throw e;
     }
   }
 

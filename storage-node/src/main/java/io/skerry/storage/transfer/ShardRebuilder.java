@@ -1,9 +1,11 @@
 package io.skerry.storage.transfer;
 
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.StripeRow;
 import io.skerry.storage.chunk.Checksums;
+import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.EncryptedRun;
@@ -13,8 +15,10 @@ import io.skerry.storage.traffic.StalledStreamMonitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Reconstructs a lost shard from the other shards of its stripe, one row of blocks at a time.
 final class ShardRebuilder {
@@ -64,6 +68,44 @@ final class ShardRebuilder {
         corrupt ? ErrorCode.CHECKSUM_MISMATCH : ErrorCode.CHUNK_NOT_FOUND,
         "rebuilding %s requires %d shards, but only %d are readable: %s"
             .formatted(task.key(), needed, candidates.size(), reasons));
+  }
+
+  /// Computes the shard from its parent's copy in an external store, and verifies it against the
+  /// committed digest.
+  ///
+  /// @throws ChunkRefusedException if the copy is unreadable or corrupt
+  static RebuiltShard encode(
+      ReplicationTask task, ReplicationTask.Rebuild plan, ChunkOrigin parent, PackReader packs) {
+    ErasureScheme scheme = plan.scheme();
+    int target = plan.targetShard();
+    boolean parity = target >= scheme.data();
+    int[] inputs = parity ? IntStream.range(0, scheme.data()).toArray() : new int[] {target};
+    Optional<StripeRow> coder =
+        parity ? Optional.of(new StripeRow(scheme, target, inputs)) : Optional.empty();
+    int rows = scheme.blocksIn(parent.blocks(), target);
+    int step = Math.max(1, parent.blocksPerRequest() / inputs.length);
+    List<EncryptedBlock> blocks = new ArrayList<>(rows);
+    for (int row = 0; row < rows; row += step) {
+      List<Iterator<ByteBuffer>> columns = new ArrayList<>();
+      for (int shard : inputs) {
+        int first = scheme.firstBlock(parent.blocks(), shard) + row;
+        int count = Math.min(step, scheme.blocksIn(parent.blocks(), shard) - row);
+        List<ByteBuffer> column = count > 0 ? packs.read(parent, first, count).blocks() : List.of();
+        columns.add(column.iterator());
+      }
+      while (columns.getFirst().hasNext()) { // no data shard is longer than the first
+        ByteBuffer[] parts =
+            columns.stream()
+                .map(it -> it.hasNext() ? it.next() : ByteBuffer.allocate(0))
+                .toArray(ByteBuffer[]::new);
+        ByteBuffer block =
+            coder.flatMap(it -> it.block(parts)).map(ByteBuffer::wrap).orElse(parts[0]);
+        blocks.add(new EncryptedBlock(blocks.size(), Checksums.of(block), block));
+      }
+    }
+    int blockBytes = ErasureScheme.shardBlockBytes(parent.blockBytes());
+    verify(task, blockBytes, blocks);
+    return new RebuiltShard(blockBytes, blocks);
   }
 
   private static RebuiltShard decode(

@@ -20,10 +20,9 @@ import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Streams a whole chunk from a source node, aborting if the source stalls. Only the time spent
-/// waiting for the source counts, not that for the local disk.
-final class SourceFrames
-    implements Iterator<BulkMessage<ReadFrame>>, StalledStreamMonitor.Stream, AutoCloseable {
+/// Streams a chunk from a source node, aborting if the source stalls. Only the time spent waiting
+/// for the source counts, not that for the local disk.
+final class SourceFrames implements Frames, StalledStreamMonitor.Stream {
   private static final long DEADLINE_SECONDS = 30;
 
   /// Rate used to compute the deadline. Very low, because all fetches of a site share one link and
@@ -40,9 +39,22 @@ final class SourceFrames
   private volatile long congestionBaselineNanos;
   private volatile boolean aborted;
 
-  /// Starts the read. A connection failure surfaces when the first frame is requested.
+  /// @param blocks 0 to read to the end of the chunk
+  /// @param bytes the approximate size, from which the deadline is computed
+  record Range(int firstBlock, int blocks, int bytes) {}
+
+  /// Starts reading the task's whole chunk.
   SourceFrames(
       ReplicationTask task,
+      ReplicationTask.Source source,
+      PeerChannels channels,
+      StalledStreamMonitor stalls) {
+    this(new Range(0, 0, task.length()), source, channels, stalls);
+  }
+
+  /// Starts the read. A connection failure surfaces when the first frame is requested.
+  SourceFrames(
+      Range range,
       ReplicationTask.Source source,
       PeerChannels channels,
       StalledStreamMonitor stalls) {
@@ -60,9 +72,11 @@ final class SourceFrames
               link.channel(),
               BulkMethods.read(),
               CallOptions.DEFAULT.withDeadlineAfter(
-                  DEADLINE_SECONDS + task.length() / SLOWEST_BYTES_PER_SECOND, TimeUnit.SECONDS),
+                  DEADLINE_SECONDS + range.bytes() / SLOWEST_BYTES_PER_SECOND, TimeUnit.SECONDS),
               ReadRequest.newBuilder()
                   .setCapability(ChunkMessages.proof(source.capability()))
+                  .setFirstBlock(range.firstBlock())
+                  .setBlocks(range.blocks())
                   .build());
     } finally {
       context.detach(outer);

@@ -17,7 +17,9 @@ import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
+import io.skerry.storage.transfer.PackReader;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.store.StoreRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -40,13 +42,15 @@ final class TaskExecutorTest {
     TrafficCounters counters = new TrafficCounters();
     CorruptReplicas corrupt = new CorruptReplicas(System::nanoTime);
     StalledStreamMonitor stalls = new StalledStreamMonitor(Duration.ofMinutes(1), System::nanoTime);
+    PackReader packs = new PackReader(new StoreRegistry("c1", Role.STORAGE, Optional.empty()));
     try (DiskSet disks = DiskSet.open(spec, Clock.systemUTC());
         PeerChannels peers =
             new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers", 1);
         TaskExecutor executor =
             new TaskExecutor(
                 disks.store(),
-                new ChunkFetcher(disks.store(), peers, counters, corrupt, stalls),
+                new ChunkFetcher(
+                    disks.store(), new ChunkFetcher.Links(peers, stalls, packs), counters, corrupt),
                 Optional::empty,
                 () -> new DiskSpace(1, 0),
                 counters,

@@ -188,7 +188,7 @@ final class MembershipTest {
                     incarnations,
                     () ->
                         new DiskReport(
-                            new DiskSpace(1, 1), List.of(), "", Telemetry.getDefaultInstance()),
+                            new DiskSpace(1, 1), 0, List.of(), "", Telemetry.getDefaultInstance()),
                     failed::get,
                     new StoreRegistry("skerry-test", Role.STORAGE, Optional.empty()))));
     heartbeats.start();

@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
 import io.skerry.proto.rpc.Revocation;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.proto.rpc.StoreDefinition;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -24,6 +25,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
+import io.skerry.store.StoreInfo;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,6 +58,7 @@ public final class FakeMembershipService
   private final List<HeartbeatRequest> heartbeats = new CopyOnWriteArrayList<>();
   private final Map<Integer, GroupHeartbeatReply> tasks = new ConcurrentHashMap<>();
   private final List<Revocation> revoked = new CopyOnWriteArrayList<>();
+  private final List<StoreDefinition> stores = new CopyOnWriteArrayList<>();
   private volatile Optional<ErrorCode> injectedError = Optional.empty();
   private volatile String leader = "";
   private volatile long incarnation = INCARNATION;
@@ -102,6 +105,10 @@ public final class FakeMembershipService
 
   public void acceptHeartbeats() {
     injectedError = Optional.empty();
+  }
+
+  public void addStore(StoreInfo store) {
+    stores.add(store.toProto());
   }
 
   /// Revokes all certificates of a user.
@@ -172,6 +179,7 @@ public final class FakeMembershipService
                     .setReceiptKey(ByteString.copyFrom(receiptKey(node))))
             .addGroups(GROUP)
             .addAllRevocations(revoked)
+            .addAllStores(stores)
             .build());
     response.onCompleted();
   }

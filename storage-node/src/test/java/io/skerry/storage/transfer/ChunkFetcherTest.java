@@ -18,12 +18,14 @@ import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
+import io.skerry.store.StoreRegistry;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
@@ -48,10 +50,12 @@ final class ChunkFetcherTest {
       ChunkFetcher fetcher =
           new ChunkFetcher(
               data.store(),
-              peers,
+              new ChunkFetcher.Links(
+                  peers,
+                  stalls,
+                  new PackReader(new StoreRegistry("c1", Role.STORAGE, Optional.empty()))),
               new TrafficCounters(),
-              new CorruptReplicas(System::nanoTime),
-              stalls);
+              new CorruptReplicas(System::nanoTime));
       String address = "127.0.0.1:" + stalled.getLocalPort();
       ReplicationTask task =
           new ReplicationTask(

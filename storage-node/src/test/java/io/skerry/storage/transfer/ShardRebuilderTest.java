@@ -22,16 +22,20 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.StripeRow;
 import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestPacks;
 import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.store.StoreRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +49,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// P6: an rs-6-3 shard is rebuilt from six others whose blocks differ in count and length.
 @Timeout(60)
@@ -116,6 +121,31 @@ final class ShardRebuilderTest {
   void resultMustMatchCommittedDigest() {
     shards.set(0, forge(0));
     assertThrows(ChunkRefusedException.class, () -> rebuild(0));
+  }
+
+  @Test
+  void computesEveryShardFromTheStoredCopyOfItsChunk(@TempDir Path directory) throws Exception {
+    List<ByteBuffer> blocks =
+        shards.stream().limit(SCHEME.data()).flatMap(List::stream).map(ByteBuffer::wrap).toList();
+    TestChunk chunk = new TestChunk(BLOCKS * BLOCK_BYTES, BLOCK_BYTES, blocks);
+    ChunkId id = ChunkId.of(77, 1, 100);
+    TestPacks store = new TestPacks(directory, "c1");
+    ChunkOrigin parent =
+        new ChunkOrigin(
+            id, chunk.length(), 0, BLOCK_BYTES, List.of(store.put(id, chunk)), List.of());
+
+    try (StoreRegistry stores = store.registry()) {
+      for (int target = 0; target < SCHEME.shards(); target++) {
+        var plan = new ReplicationTask.Rebuild(SCHEME, target, List.of());
+        assertEquals(
+            shards.get(target).stream().map(ByteBuffer::wrap).toList(),
+            ShardRebuilder.encode(task(target), plan, parent, new PackReader(stores))
+                .blocks()
+                .stream()
+                .map(EncryptedBlock::bytes)
+                .toList());
+      }
+    }
   }
 
   private List<byte[]> forge(int index) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.policy;
 
 import static io.skerry.proto.settings.NamespaceSetting.ASYNC_SITES;
+import static io.skerry.proto.settings.NamespaceSetting.CACHE_SITES;
 import static io.skerry.proto.settings.NamespaceSetting.COMPRESSION;
 import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING;
 import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING_AFTER;
@@ -47,6 +48,7 @@ public final class StoredSettings {
         .with(MIN_REPLICAS, policy.minReplicas())
         .with(SITES, policy.sites())
         .with(ASYNC_SITES, policy.asyncSites())
+        .with(CACHE_SITES, row.cacheSites())
         .with(ERASURE_CODING, erasure.map(ErasureRule::scheme))
         .with(
             ERASURE_CODING_AFTER,
@@ -82,6 +84,7 @@ public final class StoredSettings {
     long erasureAge = settings.get(ERASURE_CODING_AFTER).toSeconds();
     return replicated
         .withAsyncSites(settings.get(ASYNC_SITES))
+        .withCacheSites(settings.get(CACHE_SITES))
         .withErasureRule(settings.get(ERASURE_CODING).map(it -> new ErasureRule(it, erasureAge)))
         .withTiering(
             store.map(it -> new Namespace.Tiering(it.id(), it.name(), settings.get(KEEP_LOCAL))))

@@ -19,6 +19,7 @@ import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.PackRange;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -57,8 +58,9 @@ public final class NodeTasks {
 
   private static final int NO_NODE = 0;
 
-  /// After this time, another node of an asynchronous site fetches a chunk from the other sites, so
-  /// that a node whose fetches fail does not block its neighbors.
+  /// After this time, another node of an asynchronous site fetches a chunk from the other sites, or
+  /// another member fetches it from an external store, so that a node whose fetches fail does not
+  /// block its neighbors.
   static final Duration REMOTE_FETCH_TURN = Duration.ofMinutes(5);
 
   /// Maximum number of rows scanned per response.
@@ -91,12 +93,17 @@ public final class NodeTasks {
   /// @param replace whether the node's replica was reported as lost or corrupt
   /// @param sources members that may store the chunk, best first
   /// @param rebuild for a shard, how to reconstruct it if no source has it
+  /// @param origin the copies in external stores, for use if no node provides the data
   public record Fetch(
       Chunk chunk,
       PlacementGroup placementGroup,
       boolean replace,
       List<Integer> sources,
-      Optional<Rebuild> rebuild) {}
+      Optional<Rebuild> rebuild,
+      Optional<Origin> origin) {}
+
+  /// The intact copies of a chunk or, for a shard, of its parent chunk.
+  public record Origin(Chunk chunk, int blockBytes, List<PackRange> packs) {}
 
   /// The available sibling shards, enough to reconstruct a missing shard.
   public record Rebuild(Chunk.ShardSet coded, List<Shard> shards) {}
@@ -251,7 +258,15 @@ public final class NodeTasks {
                 state
                     .get(PlacementGroup.key(chunk.pg()))
                     .filter(group -> group.member(node).isPresent())
-                    .map(group -> new Fetch(chunk, group, false, List.of(), Optional.empty())));
+                    .map(
+                        group ->
+                            new Fetch(
+                                chunk,
+                                group,
+                                false,
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty())));
   }
 
   /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
@@ -305,7 +320,8 @@ public final class NodeTasks {
         cursors.put(missingReplica.node(), missingReplica.key());
         Optional<Fetch> fetch =
             fetch(state, missingReplica)
-                .filter(it -> !awaitsNeighbor(state, it, missingReplica.node(), turn));
+                .filter(it -> !awaitsNeighbor(state, it, missingReplica.node(), turn))
+                .filter(it -> !awaitsRecall(state, it, missingReplica.node(), turn));
         if (fetch.isPresent() && fetches.put(missingReplica.chunk(), fetch.get()) == null) {
           bytes += fetch.get().chunk().length();
         }
@@ -331,12 +347,28 @@ public final class NodeTasks {
       return false;
     }
     List<Integer> candidates =
-        fetch.placementGroup().writers().stream()
-            .filter(member -> site(state, member).equals(site))
-            .flatMap(member -> state.get(Node.key(member)).stream())
-            .filter(member -> member.up() && !member.space().isFull())
-            .map(Node::id)
-            .toList();
+        activeWriters(state, fetch).filter(member -> site(state, member).equals(site)).toList();
+    return isTurnOfAnother(candidates, node, chunk, turn);
+  }
+
+  /// Returns whether another member fetches the chunk from an external store first, so that it
+  /// leaves the store only once.
+  private static boolean awaitsRecall(StateReader state, Fetch fetch, int node, long turn) {
+    return fetch.origin().isPresent()
+        && fetch.sources().isEmpty()
+        && !fetch.replace()
+        && isTurnOfAnother(activeWriters(state, fetch).toList(), node, fetch.chunk(), turn);
+  }
+
+  private static Stream<Integer> activeWriters(StateReader state, Fetch fetch) {
+    return fetch.placementGroup().writers().stream()
+        .flatMap(member -> state.get(Node.key(member)).stream())
+        .filter(member -> member.up() && !member.space().isFull())
+        .map(Node::id);
+  }
+
+  private static boolean isTurnOfAnother(
+      List<Integer> candidates, int node, Chunk chunk, long turn) {
     return candidates.contains(node)
         && candidates.get(Math.floorMod(chunk.id().low() + turn, candidates.size())) != node;
   }
@@ -358,7 +390,8 @@ public final class NodeTasks {
                 reportedCorrupt(state, missingReplica, group.get()))
             .toList();
     Optional<Rebuild> rebuild = rebuild(state, chunk.get());
-    if (rebuild.isPresent()) {
+    Optional<Origin> origin = origin(state, chunk.get());
+    if (rebuild.isPresent() || origin.isPresent()) {
       sources = sources.stream().filter(source -> isUp(state, source)).toList();
     }
 
@@ -369,8 +402,22 @@ public final class NodeTasks {
             || ErasureCodedChunks.holders(state, chunk.get()).stream()
                 .noneMatch(node -> isUp(state, node))
         ? Optional.of(
-            new Fetch(chunk.get(), group.get(), missingReplica.replace(), sources, rebuild))
+            new Fetch(chunk.get(), group.get(), missingReplica.replace(), sources, rebuild, origin))
         : Optional.empty();
+  }
+
+  private static Optional<Origin> origin(StateReader state, Chunk chunk) {
+    return StoredCopies.repairSource(state, chunk)
+        .flatMap(
+            whole ->
+                state
+                    .get(Namespace.key(whole.namespace()))
+                    .map(
+                        it ->
+                            new Origin(
+                                whole,
+                                it.policy().blockBytes(),
+                                StoredCopies.readOrder(it, whole))));
   }
 
   private static Optional<Rebuild> rebuild(StateReader state, Chunk shard) {

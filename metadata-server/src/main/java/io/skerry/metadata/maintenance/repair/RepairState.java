@@ -15,8 +15,10 @@ import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.metadata.model.chunk.Sweep;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
 import java.util.ArrayList;
@@ -268,10 +270,19 @@ public final class RepairState {
                 .map(it -> state.get(Chunk.key(it.id())).orElseThrow());
         count += countUnrecoverable(state, node, shards);
       } else {
-        count += state.total(group.id()).chunks();
+        count += state.total(group.id()).chunks() - countInStores(state, group.id());
       }
     }
     return count;
+  }
+
+  private static long countInStores(StateReader state, int pg) {
+    return state.scan(Pack.all(), 1).isEmpty()
+        ? 0
+        : rows(state, PlacedChunk.of(pg), PlacedChunk::key)
+            .flatMap(it -> state.get(Chunk.key(it.id())).stream())
+            .filter(chunk -> !chunk.intactCopies().isEmpty())
+            .count();
   }
 
   private static Stream<Chunk> missingOnAll(StateReader state, int pg, List<Integer> nodes) {
@@ -291,6 +302,7 @@ public final class RepairState {
   private static long countUnrecoverable(StateReader state, int node, Stream<Chunk> soleReplicas) {
     return soleReplicas
         .filter(chunk -> !ErasureCodedChunks.isRecoverable(state, chunk, node))
+        .filter(chunk -> StoredCopies.repairSource(state, chunk).isEmpty())
         .count();
   }
 

@@ -62,10 +62,17 @@ public record Node(
   public record Location(String site, String rack) {}
 
   /// Capacity and free space, as last committed.
-  public record Space(long capacityBytes, long freeBytes) {
+  ///
+  /// @param cacheBytes size of the node's site cache; 0 if it has none
+  public record Space(long capacityBytes, long freeBytes, long cacheBytes) {
     private static final long STEPS = 20;
 
     private static final long MAX_CHUNK_BYTES = 64L << 20;
+
+    /// Describes a node without a site cache.
+    public Space(long capacityBytes, long freeBytes) {
+      this(capacityBytes, freeBytes, 0);
+    }
 
     public boolean isFull() {
       return freeBytes <= 0;
@@ -81,6 +88,7 @@ public record Node(
     /// space.
     public boolean differsSignificantly(Space current) {
       return capacityBytes != current.capacityBytes
+          || cacheBytes != current.cacheBytes
           || isFull() != current.isFull()
           || fitsLargestChunk() != current.fitsLargestChunk()
           || Math.abs(freeBytes - current.freeBytes) > current.capacityBytes / STEPS;

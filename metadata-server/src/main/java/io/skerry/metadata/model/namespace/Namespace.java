@@ -30,6 +30,7 @@ import java.util.Optional;
 /// @param history the snapshot schedule and history limits
 /// @param versions the retention of file versions
 /// @param tiering empty if chunks are not copied to an external store
+/// @param cacheSites sites outside the site constraint that may cache the data
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -47,8 +48,12 @@ public record Namespace(
     Roles roles,
     HistoryPolicy history,
     VersionPolicy versions,
-    Optional<Tiering> tiering)
+    Optional<Tiering> tiering,
+    List<String> cacheSites)
     implements Row {
+  public Namespace {
+    cacheSites = List.copyOf(cacheSites);
+  }
 
   /// Creates a namespace without a quota or trash.
   public Namespace(
@@ -77,7 +82,13 @@ public record Namespace(
         Roles.OPEN,
         HistoryPolicy.NONE,
         VersionPolicy.DISABLED,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
+  }
+
+  /// Returns whether the storage nodes of a site may serve and cache chunks that they do not store.
+  public boolean permitsCacheAt(String site) {
+    return policy.sites().allows(site) || cacheSites.contains(site);
   }
 
   /// The storage policy for file data.
@@ -268,6 +279,12 @@ public record Namespace(
     return copy.build();
   }
 
+  public Namespace withCacheSites(List<String> changed) {
+    Copy copy = new Copy();
+    copy.cacheSites = changed;
+    return copy.build();
+  }
+
   public Namespace withTiering(Optional<Tiering> changed) {
     Copy copy = new Copy();
     copy.tiering = changed;
@@ -337,6 +354,7 @@ public record Namespace(
         && history.equals(n.history)
         && versions.equals(n.versions)
         && tiering.equals(n.tiering)
+        && cacheSites.equals(n.cacheSites)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -362,6 +380,7 @@ public record Namespace(
     HistoryPolicy history = history();
     VersionPolicy versions = versions();
     Optional<Tiering> tiering = tiering();
+    List<String> cacheSites = cacheSites();
 
     Namespace build() {
       return new Namespace(
@@ -380,7 +399,8 @@ public record Namespace(
           roles,
           history,
           versions,
-          tiering);
+          tiering,
+          cacheSites);
     }
   }
 }

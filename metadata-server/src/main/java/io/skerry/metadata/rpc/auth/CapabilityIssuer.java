@@ -2,11 +2,13 @@ package io.skerry.metadata.rpc.auth;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkOriginInfo;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.Receipt;
@@ -16,7 +18,9 @@ import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Macs;
+import io.skerry.proto.types.PackRange;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.PackMessages;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,34 +73,54 @@ public final class CapabilityIssuer {
       ChunkId chunk, ChunkOperation operation, String principal, List<Integer> members) {}
 
   public ChunkGrant grant(ChunkAccess access, PlacementGroup group, RootGroupSnapshot rows) {
-    Secret secret = KeyRing.signing(rows.macSecrets());
-    long expiresAtMillis = expiresAtMillis(access);
-    ChunkGrant.Builder grant =
-        ChunkGrant.newBuilder()
-            .setChunk(RequestMapper.chunk(access.chunk()))
-            .setPg(group.id())
-            .setEpoch(group.epoch())
-            .setOperation(access.operation().number())
-            .setPrincipal(access.principal())
-            .setExpiresAtMillis(expiresAtMillis);
+    ChunkGrant.Builder grant = withoutMembers(access).setPg(group.id()).setEpoch(group.epoch());
     for (int node : access.members()) {
-      Capability capability =
-          new Capability(
-              access.chunk(),
-              group.id(),
-              group.epoch(),
-              access.operation(),
-              access.principal(),
-              node,
-              expiresAtMillis);
-      byte[] mac = Macs.sign(keys.capabilityKey(secret, node), capability.canonicalBytes());
-      grant.addMembers(
-          MemberMac.newBuilder()
-              .setNode(node)
-              .setKeyVersion(secret.version())
-              .setMac(ByteString.copyFrom(mac)));
+      addMember(grant, node, ByteString.EMPTY, rows);
     }
     return grant.build();
+  }
+
+  /// Starts a grant that has no placement group and no members yet.
+  public ChunkGrant.Builder withoutMembers(ChunkAccess access) {
+    return ChunkGrant.newBuilder()
+        .setChunk(RequestMapper.chunk(access.chunk()))
+        .setOperation(access.operation().number())
+        .setPrincipal(access.principal())
+        .setExpiresAtMillis(expiresAtMillis(access));
+  }
+
+  /// Signs a grant for one more node.
+  ///
+  /// @param origin a serialized `ChunkOriginInfo` if the node is a proxy; otherwise empty
+  public void addMember(
+      ChunkGrant.Builder grant, int node, ByteString origin, RootGroupSnapshot rows) {
+    Secret secret = KeyRing.signing(rows.macSecrets());
+    Capability capability =
+        new Capability(
+            RequestMapper.chunk(grant.getChunk()),
+            grant.getPg(),
+            grant.getEpoch(),
+            ChunkOperation.ofNumber(grant.getOperation()),
+            grant.getPrincipal(),
+            node,
+            grant.getExpiresAtMillis(),
+            origin);
+    byte[] mac = Macs.sign(keys.capabilityKey(secret, node), capability.canonicalBytes());
+    grant.addMembers(
+        MemberMac.newBuilder()
+            .setNode(node)
+            .setKeyVersion(secret.version())
+            .setMac(ByteString.copyFrom(mac))
+            .setOrigin(origin));
+  }
+
+  /// Describes a chunk and its copies in external stores to a storage node.
+  public static ChunkOriginInfo.Builder origin(Chunk chunk, int blockBytes, List<PackRange> packs) {
+    return ChunkOriginInfo.newBuilder()
+        .setLength(chunk.length())
+        .setChecksum(chunk.checksum())
+        .setBlockBytes(blockBytes)
+        .addAllPacks(packs.stream().map(PackMessages::toProto).toList());
   }
 
   /// Returns the expiry of a grant issued now. Workers and storage nodes get the full TTL because
@@ -112,6 +136,11 @@ public final class CapabilityIssuer {
   public static List<NodeAddress> nodes(Collection<PlacementGroup> groups, RootGroupSnapshot rows) {
     TreeSet<Integer> ids = new TreeSet<>();
     groups.forEach(group -> ids.addAll(group.nodes()));
+    return addresses(ids, rows);
+  }
+
+  /// Returns the addresses of the nodes with these IDs, skipping removed ones.
+  public static List<NodeAddress> addresses(Collection<Integer> ids, RootGroupSnapshot rows) {
     List<NodeAddress> addresses = new ArrayList<>();
     for (int id : ids) {
       rows.node(id)

@@ -205,7 +205,12 @@ final class OpenFileLeaseCalls {
           requireSuperseded(view, opened, caller);
           openFiles.renewChunks(chunks);
           Replies.ChunkGrants readGrants =
-              replies.leasedChunkGrants(view, chunks, caller, resolver.snapshot());
+              replies.leasedChunkGrants(
+                  view,
+                  location.namespace(),
+                  chunks,
+                  new ReadGrants.Reader(caller, request.getSite()),
+                  resolver.snapshot());
           return LeaseChunksReply.newBuilder()
               .setChunksProof(handles.chunkProof(opened, chunks, macs))
               .addAllGrants(readGrants.grants())

@@ -76,6 +76,7 @@ final class ReadCalls {
             hasHandle ? handleVersion(request, target, caller) : request.getExpectedVersion());
     OpenFileLeaseCalls.LeaseHolder holder =
         new OpenFileLeaseCalls.LeaseHolder(caller, request.getSession());
+    ReadGrants.Reader reader = new ReadGrants.Reader(caller, request.getSite());
     return reads.read(
         DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
         (rows, index) -> {
@@ -85,7 +86,7 @@ final class ReadCalls {
           long version = query.expectedVersion();
           Inode opened = version == 0 ? content.inode() : content.inode().withVersion(version);
           OpenFileReply reply =
-              replies.open(content, caller, resolver.snapshot(), index).toBuilder()
+              replies.open(rows, content, reader, resolver.snapshot(), index).toBuilder()
                   .setChunksProof(proof(opened, content))
                   .setOpenFileLeaseMillis((int) location.replica().openFiles().ttlMillis())
                   .build();

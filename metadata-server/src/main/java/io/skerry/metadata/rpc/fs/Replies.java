@@ -21,6 +21,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
@@ -139,7 +140,12 @@ public final class Replies {
   }
 
   public OpenFileReply open(
-      OpenForRead.Content content, Caller caller, RootGroupSnapshot rows, long index) {
+      StateReader state,
+      OpenForRead.Content content,
+      ReadGrants.Reader reader,
+      RootGroupSnapshot rows,
+      long index) {
+    ReadGrants reads = new ReadGrants(grants, state, rows, content.namespace(), reader);
     OpenFileReply.Builder reply =
         OpenFileReply.newBuilder()
             .setAttributes(attributes(content.inode(), rows))
@@ -153,9 +159,11 @@ public final class Replies {
     for (Chunk chunk : content.chunks()) {
       chunks.put(chunk.id(), chunk);
       reply.addGrants(
-          !chunk.hasReplicas()
-              ? grantWithoutReplicas(chunk.id(), ChunkOperation.READ)
-              : readGrant(chunk, caller, requireRow(groups.get(chunk.pg()), chunk), rows));
+          switch (chunk.location()) {
+            case REPLICAS -> reads.forReplicas(chunk, requireRow(groups.get(chunk.pg()), chunk));
+            case EXTERNAL -> reads.forCopies(chunk);
+            case INLINE, SHARDS -> grantWithoutReplicas(chunk.id(), ChunkOperation.READ);
+          });
       if (!chunk.hasReplicas()) {
         chunk.shardSet().ifPresent(coded -> reply.addErasureCodedChunks(coded(chunk, coded)));
       }
@@ -170,7 +178,7 @@ public final class Replies {
       reply.addExtents(extent(extent, requireRow(chunks.get(extent.chunk()), extent)));
     }
     content.keys().forEach(key -> reply.addKeys(key(key, content.namespace())));
-    return reply.addAllNodes(CapabilityIssuer.nodes(groups.values(), rows)).build();
+    return reply.addAllNodes(reads.nodes()).build();
   }
 
   private static ErasureCodedChunkInfo coded(Chunk chunk, Chunk.ShardSet coded) {
@@ -272,34 +280,36 @@ public final class Replies {
   /// Returns read grants for the chunks that still exist, including those awaiting garbage
   /// collection.
   ChunkGrants leasedChunkGrants(
-      StateReader state, List<ChunkId> chunks, Caller caller, RootGroupSnapshot rows) {
-    List<ChunkGrant> issued = new ArrayList<>(chunks.size());
-    Map<Integer, PlacementGroup> groups = new HashMap<>();
-    for (ChunkId id : chunks) {
-      // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
-      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(Chunk::hasReplicas);
-      Optional<Garbage> garbage = state.get(Garbage.key(id));
-      Optional<PlacementGroup> found =
-          chunk
-              .map(Chunk::pg)
-              .or(() -> garbage.map(Garbage::pg))
-              .flatMap(pg -> state.get(PlacementGroup.key(pg)));
-      if (found.isPresent()) {
-        PlacementGroup group = found.get();
-        List<Integer> members =
-            chunk.isPresent()
-                ? readNodes(chunk.get(), group, rows)
-                : garbage.map(Garbage::nodes).orElse(List.of());
-        groups.put(group.id(), group);
-        issued.add(
-            grants.grant(
-                new CapabilityIssuer.ChunkAccess(
-                    id, ChunkOperation.READ, caller.principal(), members),
-                group,
-                rows));
-      }
+      StateReader state,
+      Namespace namespace,
+      List<ChunkId> chunks,
+      ReadGrants.Reader reader,
+      RootGroupSnapshot rows) {
+    ReadGrants reads = new ReadGrants(grants, state, rows, namespace, reader);
+    List<ChunkGrant> issued =
+        chunks.stream().flatMap(id -> leasedChunkGrant(state, id, reads).stream()).toList();
+    return new ChunkGrants(issued, reads.nodes());
+  }
+
+  private static Optional<ChunkGrant> leasedChunkGrant(
+      StateReader state, ChunkId id, ReadGrants reads) {
+    Optional<Chunk> chunk = state.get(Chunk.key(id));
+    if (chunk.filter(Chunk::hasReplicas).isPresent()) {
+      return state
+          .get(PlacementGroup.key(chunk.get().pg()))
+          .map(group -> reads.forReplicas(chunk.get(), group));
     }
-    return new ChunkGrants(issued, CapabilityIssuer.nodes(groups.values(), rows));
+    if (chunk.filter(it -> it.isExternal() || StoredCopies.shouldReadCopy(state, it)).isPresent()) {
+      return chunk.map(reads::forCopies);
+    }
+    // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
+    return state
+        .get(Garbage.key(id))
+        .flatMap(
+            garbage ->
+                state
+                    .get(PlacementGroup.key(garbage.pg()))
+                    .map(group -> reads.forMembers(id, group, garbage.nodes())));
   }
 
   /// Describes allocated chunks, the namespace's write policy and the plaintext file keys with

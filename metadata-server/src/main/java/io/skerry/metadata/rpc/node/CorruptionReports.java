@@ -1,7 +1,9 @@
 package io.skerry.metadata.rpc.node;
 
 import io.skerry.metadata.command.replication.ReplaceCorruptReplicas;
+import io.skerry.metadata.command.tiering.SuspectPacks;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
@@ -9,6 +11,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
+import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +65,31 @@ final class CorruptionReports {
           .addKeyValue("replicas", unrecorded.size())
           .addKeyValue("firstChunk", unrecorded.get(0).chunk())
           .log("node reported corrupt replicas");
+    }
+  }
+
+  /// Has workers check the packs that the node found missing or corrupt.
+  void handlePacks(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
+    if (request.getSuspectPacksCount() == 0) {
+      return;
+    }
+    List<ChunkId> packs =
+        calls.readApplied(
+            replica,
+            view ->
+                request.getSuspectPacksList().stream()
+                    .flatMap(id -> view.get(Pack.key(RequestMapper.chunk(id))).stream())
+                    .filter(pack -> pack.state() == Pack.State.STORED)
+                    .map(Pack::id)
+                    .toList());
+    if (!packs.isEmpty()) {
+      mutations.submitWithoutSession(
+          replica, Caller.SERVICE, new SuspectPacks(mutations.nowMillis(), packs));
+      LOG.atWarn()
+          .addKeyValue("node", node.name())
+          .addKeyValue("packs", packs.size())
+          .addKeyValue("firstPack", packs.getFirst())
+          .log("node reported missing or corrupt packs");
     }
   }
 }

@@ -66,6 +66,7 @@ final class GroupHeartbeats {
     rejectSources(replica, node, request);
     confirmTasks(replica, node, request);
     corruptionReports.handle(replica, node, request);
+    corruptionReports.handlePacks(replica, node, request);
     List<ChunkDigestRequest> digestRequests =
         leader
             .antiEntropy()
@@ -109,9 +110,9 @@ final class GroupHeartbeats {
         || request.getRejectedCount() > MAX_REPORTS) {
       throw RpcException.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
     }
-    if (request.getSuspectCount() > MAX_SUSPECTS) {
+    if (request.getSuspectCount() > MAX_SUSPECTS || request.getSuspectPacksCount() > MAX_SUSPECTS) {
       throw RpcException.invalid(
-          "a heartbeat can report at most " + MAX_SUSPECTS + " suspect replicas");
+          "a heartbeat can report at most " + MAX_SUSPECTS + " suspect replicas or packs");
     }
   }
 

@@ -109,7 +109,8 @@ public final class MembershipHandlers implements BindableService {
             Subject.server(identity.role(), identity.name()),
             request.getInstanceId(),
             RemoteAddressInterceptor.address());
-    Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
+    Node.Space space =
+        new Node.Space(request.getCapacityBytes(), request.getFreeBytes(), request.getCacheBytes());
     boolean metadata = identity.role() == Role.METADATA;
     // Never reject an existing metadata server for skew: its clock may be the correct one.
     boolean enforceSkewLimit =

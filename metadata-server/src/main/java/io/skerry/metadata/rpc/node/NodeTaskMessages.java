@@ -29,6 +29,7 @@ import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -107,12 +108,29 @@ final class NodeTaskMessages {
         new CapabilityIssuer.ChunkAccess(
             fetch.chunk().id(), ChunkOperation.READ, principal, fetch.sources());
     FetchTask.Builder task = FetchTask.newBuilder();
-    if (fetch.rebuild().isPresent()) {
-      NodeTasks.Rebuild rebuild = fetch.rebuild().get();
+    // Without enough other shards, a shard is still computed from the copy of its parent.
+    Optional<NodeTasks.Rebuild> plan =
+        fetch
+            .rebuild()
+            .or(
+                () ->
+                    fetch
+                        .origin()
+                        .filter(_ -> fetch.chunk().partOf().isPresent())
+                        .flatMap(origin -> origin.chunk().shardSet())
+                        .map(coded -> new NodeTasks.Rebuild(coded, List.of())));
+    if (plan.isPresent()) {
+      NodeTasks.Rebuild rebuild = plan.get();
       task.setRebuild(
-          rebuild(rebuild, principal, rows).setShard(rebuild.coded().indexOf(fetch.chunk().id())));
+          rebuild(rebuild, principal, rows)
+              .setShard(rebuild.coded().indexOf(fetch.chunk().id()))
+              .setParent(RequestMapper.chunk(fetch.chunk().partOf().orElseThrow())));
       rebuild.shards().forEach(source -> groups.add(source.placementGroup()));
     }
+    fetch
+        .origin()
+        .ifPresent(
+            it -> task.setOrigin(CapabilityIssuer.origin(it.chunk(), it.blockBytes(), it.packs())));
     return task.setChunk(RequestMapper.chunk(fetch.chunk().id()))
         .setPg(fetch.placementGroup().id())
         .setEpoch(fetch.placementGroup().epoch())

@@ -22,6 +22,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.ContentCalls;
+import io.skerry.metadata.rpc.fs.ReadGrants;
 import io.skerry.metadata.rpc.fs.Replies;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.extent.CompactionRange;
@@ -334,7 +335,13 @@ public final class TaskHandlers implements BindableService {
         .setCompact(
             CompactTask.newBuilder()
                 .setNamespace(namespace.name())
-                .setSource(replies.open(content, caller, resolver.snapshot(), view.index()))
+                .setSource(
+                    replies.open(
+                        view,
+                        content,
+                        new ReadGrants.Reader(caller, ""),
+                        resolver.snapshot(),
+                        view.index()))
                 .setTarget(target))
         .build();
   }

@@ -3,14 +3,20 @@ package io.skerry.metadata.rules.chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PackedChunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.StoredCopy;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackRange;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// Rules for the copies of chunks in external stores (ADR 0048).
 public final class StoredCopies {
@@ -36,12 +42,56 @@ public final class StoredCopies {
         .toList();
   }
 
+  /// Returns the row whose copies can restore a replica: the chunk's or, for a shard, its parent's.
+  /// Empty if it has no intact copy.
+  public static Optional<Chunk> repairSource(StateReader state, Chunk chunk) {
+    Chunk whole = chunk.partOf().flatMap(parent -> state.get(Chunk.key(parent))).orElse(chunk);
+    return Optional.of(whole).filter(it -> !it.intactCopies().isEmpty());
+  }
+
   /// Returns whether reading a chunk depends on an external store.
   public static boolean isOnlyInStores(StateReader state, Chunk chunk) {
     return chunk.isExternal()
         || (!chunk.copies().isEmpty()
             && chunk.shardSet().isEmpty()
             && ErasureCodedChunks.holders(state, chunk).isEmpty());
+  }
+
+  /// Returns whether a chunk has an intact copy, and too few of its replicas or shards are on nodes
+  /// that are up. This includes a chunk that is being recalled.
+  public static boolean shouldReadCopy(StateReader state, Chunk chunk) {
+    return !chunk.copies().isEmpty()
+        && !chunk.intactCopies().isEmpty()
+        && switch (chunk.location()) {
+          case INLINE, EXTERNAL -> true;
+          case REPLICAS -> !hasReadableReplica(state, chunk);
+          case SHARDS ->
+              ErasureCodedChunks.shards(state, chunk).stream()
+                      .filter(shard -> hasReadableReplica(state, shard))
+                      .count()
+                  < chunk.shardSet().orElseThrow().scheme().data();
+        };
+  }
+
+  private static boolean hasReadableReplica(StateReader state, Chunk chunk) {
+    PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
+    for (int node : group.holdersForEpoch(chunk.epoch())) {
+      if (state.get(Node.key(node)).filter(Node::up).isPresent()
+          && state.get(MissingReplica.key(node, group.id(), chunk.id())).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns the copies to read, those in the namespace's own store first. Damaged copies are
+  /// returned only if there is no other: some blocks may be intact, and the error names the store.
+  public static List<PackRange> readOrder(Namespace namespace, Chunk chunk) {
+    List<PackRange> intact = chunk.intactCopies();
+    int own = namespace.tiering().map(Namespace.Tiering::store).orElse(0);
+    return (intact.isEmpty() ? chunk.copies().stream().map(StoredCopy::range) : intact.stream())
+        .sorted(Comparator.comparing(range -> range.store() != own))
+        .toList();
   }
 
   /// Returns whether the namespace's policy keeps a chunk on storage nodes.

@@ -71,6 +71,15 @@ public final class NamespaceSetting<T> {
               + " background. The other sites must supply min-replicas. Requires sites; excludes"
               + " erasure-coding.");
 
+  /// The sites outside [#SITES] whose storage nodes may cache the data.
+  public static final NamespaceSetting<List<String>> CACHE_SITES =
+      new NamespaceSetting<>(
+          "cache-sites",
+          SettingType.names("SITE", "site").or("none", List.of()),
+          List.of(),
+          "Sites without replicas whose storage nodes may cache the data for their readers.",
+          Optional.of(SITES));
+
   /// The erasure scheme for older data; empty if data stays replicated. Chunks that are already
   /// encoded keep their scheme until they are transcoded.
   public static final NamespaceSetting<Optional<ErasureScheme>> ERASURE_CODING =

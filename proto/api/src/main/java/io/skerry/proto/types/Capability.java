@@ -1,5 +1,6 @@
 package io.skerry.proto.types;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -10,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 /// @param principal role and name from the bearer's certificate, such as `user/alice`
 /// @param node ID of the storage node at which the capability is valid
 /// @param expiresAtMillis expiry in epoch milliseconds, on the metadata leader's clock
+/// @param origin a serialized `ChunkOriginInfo` from which the node obtains the chunk; empty if the
+///   node stores it
 public record Capability(
     ChunkId chunk,
     int pg,
@@ -17,14 +20,26 @@ public record Capability(
     ChunkOperation operation,
     String principal,
     int node,
-    long expiresAtMillis)
+    long expiresAtMillis,
+    ByteString origin)
     implements Secret {
+  /// Creates a capability for a replica on the node.
+  public Capability(
+      ChunkId chunk,
+      int pg,
+      int epoch,
+      ChunkOperation operation,
+      String principal,
+      int node,
+      long expiresAtMillis) {
+    this(chunk, pg, epoch, operation, principal, node, expiresAtMillis, ByteString.EMPTY);
+  }
 
   /// Returns the bytes to sign, big-endian: format tag 1, chunk ID, pg, epoch, operation, node,
-  /// expiry, principal.
+  /// expiry, length of the origin, origin, principal.
   public byte[] canonicalBytes() {
     byte[] name = principal.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(1 + ChunkId.BYTES + 16 + 8 + name.length)
+    return ByteBuffer.allocate(1 + ChunkId.BYTES + 16 + 8 + 4 + origin.size() + name.length)
         .put((byte) 1)
         .putLong(chunk.high())
         .putLong(chunk.low())
@@ -33,6 +48,8 @@ public record Capability(
         .putInt(operation.number())
         .putInt(node)
         .putLong(expiresAtMillis)
+        .putInt(origin.size())
+        .put(origin.asReadOnlyByteBuffer())
         .put(name)
         .array();
   }

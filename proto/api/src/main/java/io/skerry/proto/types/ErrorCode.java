@@ -94,6 +94,9 @@ public enum ErrorCode {
   RECLAIMING_SPACE(63, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "Space is being reclaimed"),
   /// The caller is a storage node or worker that was permanently removed from the cluster.
   NODE_REMOVED(64, "EACCES", Status.Code.PERMISSION_DENIED, false, "Node was removed"),
+  /// A storage node cannot obtain a chunk from an external store or another site. The node itself
+  /// is healthy.
+  ORIGIN_UNAVAILABLE(65, "EIO", Status.Code.UNAVAILABLE, false, "Origin unavailable"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

@@ -35,6 +35,7 @@ class ContractVectorsTest {
             + "00000002"
             + "00000005"
             + "00000000000f4240"
+            + "00000000"
             + HexFormat.of().formatHex("user/alice".getBytes(StandardCharsets.UTF_8)),
         HexFormat.of().formatHex(capability.canonicalBytes()));
   }

@@ -58,6 +58,7 @@ public record StorageConfig(
     UserLimits limits,
     StorageResources resources,
     Store store,
+    Cache cache,
     Scrub scrub,
     Repair repair) {
 
@@ -87,6 +88,21 @@ public record StorageConfig(
     /// Returns the number of background threads that each disk may use.
     public int threadsPerDisk(Machine machine, int disks) {
       return backgroundThreads.orElse(Math.clamp(machine.cores() / disks, 2, 4));
+    }
+  }
+
+  /// The site cache, for chunks in external stores and at other sites.
+  public record Cache(
+      @Key(
+              doc =
+                  "Directory in which this node caches the chunks that its site reads from external"
+                      + " stores and other sites. If unset, they are not cached.")
+          Optional<Path> directory,
+      @Key(doc = "Maximum size of the cache directory.", defaultValue = "10GiB", min = "64MiB")
+          ByteSize size) {
+    /// Returns the size in bytes, or 0 if there is no cache.
+    public long bytes() {
+      return directory.isPresent() ? size.bytes() : 0;
     }
   }
 

@@ -54,6 +54,7 @@ final class StorageConfigTest {
             new StorageResources(
                 Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
             new StorageConfig.Store(Optional.empty(), Optional.empty()),
+            new StorageConfig.Cache(Optional.empty(), new ByteSize(10L << 30)),
             new StorageConfig.Scrub(Duration.ofDays(28), new ByteSize(64 << 20)),
             new StorageConfig.Repair(new ByteSize(0))),
         config);

@@ -123,11 +123,7 @@ final class CachedFileCalls implements CachedFiles {
     try {
       long session = calls.sessions().current(parsed.namespace()).id();
       OpenFileRequest request =
-          OpenFileRequest.newBuilder()
-              .setSaltedKeys(true)
-              .setFile(parsed.reference())
-              .setSession(session)
-              .build();
+          data.calls().openRequest(parsed.reference()).setSession(session).build();
       OpenFileReply reply =
           delegations.get().refresh(parsed.namespace(), principal, CacheableQuery.OPEN, request);
       return Optional.of(

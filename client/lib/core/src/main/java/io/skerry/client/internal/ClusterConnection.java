@@ -73,7 +73,7 @@ public final class ClusterConnection implements Skerry {
     calls = new MetadataCalls(router, sessions, delegations);
     cluster = new AdminCalls(calls);
     allocationReleaser = new UnusedAllocationReleaser(calls);
-    ContentCalls content = new ContentCalls(calls, allocationReleaser);
+    ContentCalls content = new ContentCalls(calls, allocationReleaser, config.site());
     openFiles = new OpenFileLeaseRenewer(content);
     router.setHandleSource(openFiles::newestHandle);
     data =

@@ -56,19 +56,22 @@ import java.util.function.Consumer;
 public final class ContentCalls {
   private final MetadataCalls calls;
   private final SpareChunkPool spares;
+  private final String site;
 
-  public ContentCalls(MetadataCalls calls, UnusedAllocationReleaser releaser) {
-    this(calls, new SpareChunkPool(releaser::add));
+  /// @param site the client's site; empty if unknown
+  public ContentCalls(MetadataCalls calls, UnusedAllocationReleaser releaser, String site) {
+    this(calls, new SpareChunkPool(releaser::add), site);
   }
 
-  private ContentCalls(MetadataCalls calls, SpareChunkPool spares) {
+  private ContentCalls(MetadataCalls calls, SpareChunkPool spares, String site) {
     this.calls = calls;
+    this.site = site;
     this.spares = spares;
   }
 
   /// Returns a view that sends requests through `other`, for impersonation.
   public ContentCalls with(MetadataCalls other) {
-    return new ContentCalls(other, spares);
+    return new ContentCalls(other, spares, site);
   }
 
   /// Returns a view in which repeating a commit that timed out continues the same request.
@@ -296,7 +299,8 @@ public final class ContentCalls {
         LeaseChunksRequest.newBuilder()
             .setNamespace(path.namespace())
             .setReadHandle(handle)
-            .setChunksProof(page.proof());
+            .setChunksProof(page.proof())
+            .setSite(site);
     for (ChunkId chunk : page.chunks()) {
       request.addChunksBuilder().setHigh(chunk.high()).setLow(chunk.low());
     }
@@ -332,20 +336,16 @@ public final class ContentCalls {
 
   public OpenFileReply open(RemotePath path) throws SkerryException {
     return calls.query(
-        path,
-        CacheableQuery.OPEN,
-        OpenFileRequest.newBuilder()
-            .setSaltedKeys(true)
-            .setFile(path.reference(LinkPolicy.FOLLOW))
-            .build());
+        path, CacheableQuery.OPEN, openRequest(path.reference(LinkPolicy.FOLLOW)).build());
   }
 
-  private static OpenFileRequest.Builder request(FileRef file, ExtentPageRequest pageRequest) {
-    return OpenFileRequest.newBuilder()
-        .setSaltedKeys(true)
-        .setFile(file)
-        .setFromOffset(pageRequest.from())
-        .setMaxExtents(pageRequest.extents());
+  /// Returns a request for the first extents of a file.
+  public OpenFileRequest.Builder openRequest(FileRef file) {
+    return OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).setSite(site);
+  }
+
+  private OpenFileRequest.Builder request(FileRef file, ExtentPageRequest pageRequest) {
+    return openRequest(file).setFromOffset(pageRequest.from()).setMaxExtents(pageRequest.extents());
   }
 
   /// Opens a file and acquires its open-file lease in the same request.

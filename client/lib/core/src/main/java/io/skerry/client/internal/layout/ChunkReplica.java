@@ -3,7 +3,7 @@ package io.skerry.client.internal.layout;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.RelayTarget;
 
-/// One storage node of a chunk's placement group, with the capability that it will accept.
+/// A storage node that serves a chunk, with the capability that it will accept.
 public record ChunkReplica(
     int node,
     String name,
@@ -12,6 +12,12 @@ public record ChunkReplica(
     String rack,
     boolean up,
     CapabilityProof proof) {
+  /// Returns whether the node has no replica, and reads the chunk from an external store or another
+  /// site.
+  public boolean isProxy() {
+    return !proof.getOrigin().isEmpty();
+  }
+
   /// Describes this node to a relay that forwards the chunk to it.
   public RelayTarget asTarget() {
     return RelayTarget.newBuilder()

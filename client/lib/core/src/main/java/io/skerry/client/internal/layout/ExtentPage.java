@@ -268,6 +268,7 @@ public record ExtentPage(
   private static List<StorageNode> storageNodes(LocatedExtent extent, long position) {
     return new FileRange(position, 1, Optional.of(extent))
         .request().members().stream()
+            .filter(member -> !member.isProxy())
             .map(member -> new StorageNode(member.name(), member.address(), member.site()))
             .toList();
   }

@@ -98,6 +98,7 @@ public record LocatedChunk(
         .setExpiresAtMillis(grant.getExpiresAtMillis())
         .setKeyVersion(mac.getKeyVersion())
         .setMac(mac.getMac())
+        .setOrigin(mac.getOrigin())
         .build();
   }
 
@@ -131,9 +132,11 @@ public record LocatedChunk(
 
   /// Returns a copy with the grants from `fresh`, where present.
   LocatedChunk withGrants(Map<ChunkId, LocatedChunk> fresh) {
-    return erasureCoded
-        .map(locations -> with(locations.with(fresh)))
-        .orElseGet(() -> fresh.getOrDefault(chunk, this));
+    LocatedChunk whole = fresh.getOrDefault(chunk, this);
+    // The shards may have been dropped in favor of a copy in an external store.
+    return erasureCoded.isEmpty() || whole.members.stream().anyMatch(ChunkReplica::isProxy)
+        ? whole
+        : with(erasureCoded.get().with(fresh));
   }
 
   /// Returns a chunk without any known replica.

@@ -21,6 +21,7 @@ import io.skerry.client.internal.storage.ReadAttempt;
 import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.cache.BlockFiles;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMethods;
@@ -84,9 +85,9 @@ public final class RangeFetch {
             cachedBlocks.isEmpty() && coalesced.isEmpty() ? request : NO_REQUEST, nodes);
   }
 
-  private DiskBlockCache.BlockRange cacheRange() {
+  private BlockFiles.BlockRange cacheRange() {
     LocatedExtent extent = range.dataExtent();
-    return new DiskBlockCache.BlockRange(
+    return new BlockFiles.BlockRange(
         extent.located().chunk(), range.firstBlock(), range.blocks(), extent.blockBytes());
   }
 
@@ -237,7 +238,9 @@ public final class RangeFetch {
     Optional<PlaintextRange> decrypted = decrypt(frames);
     if (decrypted.isEmpty()) {
       failures.add(sender.name() + ": returned corrupt blocks");
-      nodes.markSuspect(sender);
+      if (!sender.isProxy()) {
+        nodes.markSuspect(sender);
+      }
       CorruptionReport.send(sender, nodes);
     } else if (diskCache.isEmpty()) {
       frames.forEach(BulkMethods::release);

@@ -16,6 +16,7 @@ public final class Failures {
           ErrorCode.STALE_EPOCH,
           ErrorCode.CHUNK_CONFLICT,
           ErrorCode.CHUNK_NOT_FOUND,
+          ErrorCode.ORIGIN_UNAVAILABLE,
           ErrorCode.UNAUTHENTICATED,
           ErrorCode.ROLE_REFUSED);
 

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /// Reads a range from the best replica, fails over to the next, and sends a concurrent request if a
-/// replica is slower than usual (hedged requests: Dean and Barroso, "The Tail at Scale", 2013).
+/// replica is slower than usual (hedged requests: Dean and Barroso, "The Tail at Scale", 2013). A
+/// request to a proxy is not hedged, because the chunk would leave its origin twice.
 public final class HedgedRead {
   /// Delay before checking again when the hedge budget is exhausted.
   private static final long HEDGE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -131,8 +132,7 @@ public final class HedgedRead {
           return Optional.empty();
         }
         cancelRedundant();
-        boolean slow =
-            !running.isEmpty() && (hasFallback || !candidates.isEmpty()) && tryHedge(since);
+        boolean slow = !running.isEmpty() && canHedge(hasFallback) && tryHedge(since);
         if (slow && candidates.isEmpty()) {
           return Optional.empty();
         }
@@ -169,6 +169,10 @@ public final class HedgedRead {
     return request.members().stream().anyMatch(nodes::isHealthy);
   }
 
+  private boolean canHedge(boolean hasFallback) {
+    return (hasFallback || !candidates.isEmpty()) && !running.getLast().member().isProxy();
+  }
+
   private boolean tryHedge(long since) {
     ReadAttempt last = running.get(running.size() - 1);
     if (last.isCongested() && nodes.isOtherLinkCongested(last.member())) {
@@ -194,7 +198,7 @@ public final class HedgedRead {
             .mapToLong(each -> each.checkStall(since, hasAlternative))
             .min()
             .orElseThrow();
-    if (hasFallback || !candidates.isEmpty()) {
+    if (canHedge(hasFallback)) {
       long untilHedge = nanosUntilHedge(since);
       remaining = Math.min(remaining, untilHedge > 0 ? untilHedge : HEDGE_RETRY_NANOS);
     }

@@ -114,10 +114,13 @@ public final class ReadAttempt
         return;
       }
       if (frames.isEmpty()) {
-        nodes.recordFirstByte(member, System.nanoTime() - startedAt);
+        recordFirstByte();
       }
       progressAt = System.nanoTime();
       congestionBaselineNanos = congestion.delayNanos();
+      if (member.isProxy() && frame.run().isEmpty()) {
+        return; // the proxy is waiting for its origin
+      }
       int size = frame.payloadBytes();
       bytes += size;
       if (bytes > request.encryptedBytes()
@@ -137,7 +140,7 @@ public final class ReadAttempt
       if (!isDone()) {
         boolean faulty = ErrorTrailer.detail(cause).map(Failures::isNodeFault).orElse(true);
         if (!faulty) { // otherwise a distant node that lacks new chunks would always be tried first
-          nodes.recordFirstByte(member, System.nanoTime() - startedAt);
+          recordFirstByte();
         }
         unreachable = ErrorTrailer.detail(cause).map(Failures::isTemporary).orElse(true);
         recordFailure(ErrorTrailer.reason(cause), faulty);
@@ -153,6 +156,13 @@ public final class ReadAttempt
       }
       complete = true;
       lock.notifyAll();
+    }
+  }
+
+  /// Ignores proxies, whose latency is that of their origin.
+  private void recordFirstByte() {
+    if (!member.isProxy()) {
+      nodes.recordFirstByte(member, System.nanoTime() - startedAt);
     }
   }
 
@@ -198,8 +208,8 @@ public final class ReadAttempt
   ///   full timeout
   long checkStall(long since, boolean hasAlternative) {
     synchronized (lock) {
-      long timeout =
-          hasAlternative && nodes.isSuspect(member.node()) ? SUSPECT_STALL_NANOS : STALL_NANOS;
+      boolean suspect = hasAlternative && !member.isProxy() && nodes.isSuspect(member.node());
+      long timeout = suspect ? SUSPECT_STALL_NANOS : STALL_NANOS;
       long stalledNanos =
           System.nanoTime() - progressAt - (congestion.delayNanos() - congestionBaselineNanos);
       long remaining = timeout - Math.min(stalledNanos, idleNanos(since, timeout));
@@ -268,7 +278,7 @@ public final class ReadAttempt
   /// Cancels this attempt and records it as slow, because another source finished first.
   void cancelAsSlow() {
     synchronized (lock) {
-      if (!isDone()) {
+      if (!isDone() && !member.isProxy()) {
         nodes.recordLostHedge(member, System.nanoTime() - startedAt);
       }
       cancel();

@@ -136,10 +136,16 @@ public final class StorageNodeTracker {
   }
 
   /// Orders replicas for reading by health, site and latency. Being in the client's rack offsets
-  /// only one doubling of latency, so that a busy local node sheds load.
+  /// only one doubling of latency, so that a busy local node sheds load. Healthy proxies come first
+  /// and keep their order, so that all clients of a site use the same cache.
   public List<ChunkReplica> readOrder(List<ChunkReplica> members) {
     List<Ranked> ranked = new ArrayList<>(members.size());
     for (ChunkReplica member : members) {
+      int healthPenalty = (member.up() ? 0 : 2) + (isSuspect(member.node()) ? 1 : 0);
+      if (member.isProxy()) {
+        ranked.add(new Ranked(member, healthPenalty, -1, 0, 0, ranked.size()));
+        continue;
+      }
       NodeRecord record = records.get(member.node());
       int level = record == null ? 0 : record.latency.latencyClass();
       boolean sameSite = member.site().equals(site);
@@ -147,7 +153,7 @@ public final class StorageNodeTracker {
       ranked.add(
           new Ranked(
               member,
-              (member.up() ? 0 : 2) + (isSuspect(member.node()) ? 1 : 0),
+              healthPenalty,
               sameSite ? 0 : 1,
               inRack ? level - 1 : level,
               inRack ? 0 : 1,

@@ -16,6 +16,7 @@ import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.fake.FakeStorage.ReadFault;
 import io.skerry.client.internal.layout.BlockRequest;
 import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.proto.rpc.CapabilityProof;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,6 +104,27 @@ final class HedgedReadTest {
 
       assertEquals(before + 1, hedges.hedgedReads());
     }
+  }
+
+  @Test
+  @Timeout(60)
+  void slowProxyIsPreferredAndNotHedged() throws Exception {
+    try (StorageFixture fixture = new StorageFixture()) {
+      BlockRequest direct = nearestFirst(fixture);
+      List<ChunkReplica> members = new ArrayList<>(direct.members());
+      members.replaceAll(member -> member.node() == 1 ? member : asProxy(member));
+      fixture.storage(2).setBehavior(Behavior.SLOW);
+
+      readHedged(new BlockRequest(members, 0, 2, direct.blockBytes()), fixture.nodes());
+
+      assertEquals(1, fixture.storage(2).reads());
+      assertEquals(0, fixture.storage(1).reads() + fixture.storage(3).reads());
+    }
+  }
+
+  private static ChunkReplica asProxy(ChunkReplica it) {
+    CapabilityProof proof = it.proof().toBuilder().setOrigin(ByteString.copyFromUtf8("x")).build();
+    return new ChunkReplica(it.node(), it.name(), it.address(), it.site(), it.rack(), true, proof);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.skerry.client.internal.blockcache;
+package io.skerry.transport.cache;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -10,6 +10,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /// Evicts the least recently used cache files to enforce a size limit and a free-space reserve.
 /// Scans the directory, because other processes may share it. Sparse files count at their full
@@ -20,6 +22,9 @@ final class DiskCacheEvictor {
 
   /// The fraction of the disk to leave free.
   private static final int RESERVE_DIVISOR = 20;
+
+  /// Bounds the memory of a scan. The oldest files are the candidates for eviction.
+  private static final int MAX_CANDIDATES = 50_000;
 
   private final Path directory;
   private final String suffix;
@@ -36,6 +41,8 @@ final class DiskCacheEvictor {
   }
 
   private record CacheFile(Path file, long bytes, long usedMillis) {}
+
+  private record Scan(long totalBytes, List<CacheFile> candidates) {}
 
   DiskCacheEvictor(Path directory, String suffix, long maxBytes, AvailableSpace availableSpace) {
     this.directory = directory;
@@ -61,12 +68,16 @@ final class DiskCacheEvictor {
       return;
     }
     remainingBytes = 0;
-    List<CacheFile> files = files();
-    long total = files.stream().mapToLong(CacheFile::bytes).sum();
+    Scan scan = scan();
+    long total = scan.totalBytes();
     long limit = Math.min(maxBytes, total + availableSpace.bytes());
     long scanIntervalBytes = limit / SCAN_DIVISOR;
     if (total > limit - 2 * scanIntervalBytes) {
-      delete(files, total - (limit - 3 * scanIntervalBytes));
+      long excess = delete(scan.candidates(), total - (limit - 3 * scanIntervalBytes));
+      while (excess > 0 && scan.candidates().size() == MAX_CANDIDATES) {
+        scan = scan();
+        excess = delete(scan.candidates(), excess);
+      }
     }
     if (scanIntervalBytes < bytes) {
       throw new IOException("the disk is nearly full");
@@ -74,31 +85,39 @@ final class DiskCacheEvictor {
     remainingBytes = scanIntervalBytes - bytes;
   }
 
-  private List<CacheFile> files() throws IOException {
-    List<CacheFile> files = new ArrayList<>();
+  private Scan scan() throws IOException {
+    Queue<CacheFile> files =
+        new PriorityQueue<>(Comparator.comparingLong(CacheFile::usedMillis).reversed());
+    long total = 0;
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, "*" + suffix)) {
       for (Path file : all) {
         try {
           BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
           files.add(
               new CacheFile(file, attributes.size(), attributes.lastModifiedTime().toMillis()));
+          total += attributes.size();
+          if (files.size() > MAX_CANDIDATES) {
+            files.remove();
+          }
         } catch (NoSuchFileException e) {
           // Evicted by another process.
         }
       }
     }
-    return files;
+    return new Scan(total, new ArrayList<>(files));
   }
 
-  private static void delete(List<CacheFile> files, long bytes) throws IOException {
+  /// Returns how many of the bytes remain to be freed.
+  private static long delete(List<CacheFile> files, long bytes) throws IOException {
     long remainingBytes = bytes;
     files.sort(Comparator.comparingLong(CacheFile::usedMillis));
     for (CacheFile file : files) {
       if (remainingBytes <= 0) {
-        return;
+        break;
       }
       Files.deleteIfExists(file.file());
       remainingBytes -= file.bytes();
     }
+    return remainingBytes;
   }
 }

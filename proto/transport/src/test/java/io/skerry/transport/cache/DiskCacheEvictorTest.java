@@ -1,4 +1,4 @@
-package io.skerry.client.internal.blockcache;
+package io.skerry.transport.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
