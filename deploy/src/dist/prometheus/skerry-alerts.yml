@@ -139,6 +139,38 @@ groups:
           summary: "The last metadata backup is more than 36 hours old"
           description: "Run 'skerry health' and 'skerry backup list', and check the backup schedule."
 
+      - alert: SkerryCompleteBackupMissing
+        expr: max(max_over_time(skerry_backup_last_complete_timestamp_seconds[5m])) == 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "No backup contains file data"
+          description: "The files would be lost with the cluster. Run 'skerry backup schedule --store NAME'."
+
+      - alert: SkerryCompleteBackupTooOld
+        expr: time() - max(skerry_backup_last_complete_timestamp_seconds > 0) > 36 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup with file data is more than 36 hours old"
+          description: "Run 'skerry health' to see what would be lost and what delays the next backup."
+
+      - alert: SkerryStoreUnavailable
+        expr: max by (store) (skerry_store_failing_servers) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Some servers cannot use store {{ $labels.store }}"
+          description: "Run 'skerry health' for the cause."
+
+      - alert: SkerryStoreUploadBehind
+        expr: max by (store) (max_over_time(skerry_store_backlog_seconds[5m])) > 3600
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "Uploads to store {{ $labels.store }} have been over an hour behind for six hours"
+          description: "Run 'skerry health', and check the workers and their bandwidth to the store."
+
       - alert: SkerryMirrorLagging
         expr: >
           max by (namespace, link) (skerry_mirror_lag_seconds > 2 * skerry_mirror_interval_seconds + 300

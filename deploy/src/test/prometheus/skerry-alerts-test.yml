@@ -305,6 +305,62 @@ tests:
 
   - interval: 5m
     input_series:
+      - series: skerry_backup_last_complete_timestamp_seconds{instance="leader"}
+        values: 0+0x300
+    alert_rule_test:
+      - {alertname: SkerryCompleteBackupMissing, eval_time: 23h, exp_alerts: []}
+      - alertname: SkerryCompleteBackupMissing
+        eval_time: 25h
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "No backup contains file data"
+              description: "The files would be lost with the cluster. Run 'skerry backup schedule --store NAME'."
+
+  - interval: 5m
+    input_series:
+      - series: skerry_backup_last_complete_timestamp_seconds{instance="leader"}
+        values: 60+0x438
+    alert_rule_test:
+      - {alertname: SkerryCompleteBackupTooOld, eval_time: 36h, exp_alerts: []}
+      - alertname: SkerryCompleteBackupTooOld
+        eval_time: 36h30m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "The last backup with file data is more than 36 hours old"
+              description: "Run 'skerry health' to see what would be lost and what delays the next backup."
+
+  - interval: 5m
+    input_series:
+      - series: skerry_store_failing_servers{store="cold"}
+        values: 0+0x6 2+0x6
+    alert_rule_test:
+      - {alertname: SkerryStoreUnavailable, eval_time: 30m, exp_alerts: []}
+      - alertname: SkerryStoreUnavailable
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, store: cold}
+            exp_annotations:
+              summary: "Some servers cannot use store cold"
+              description: "Run 'skerry health' for the cause."
+
+  - interval: 5m
+    input_series:
+      - series: skerry_store_backlog_seconds{store="cold"}
+        values: 0+300x96
+    alert_rule_test:
+      - {alertname: SkerryStoreUploadBehind, eval_time: 7h, exp_alerts: []}
+      - alertname: SkerryStoreUploadBehind
+        eval_time: 7h30m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: cold}
+            exp_annotations:
+              summary: "Uploads to store cold have been over an hour behind for six hours"
+              description: "Run 'skerry health', and check the workers and their bandwidth to the store."
+
+  - interval: 5m
+    input_series:
       - series: skerry_mirror_lag_seconds{namespace="data", link="paris"}
         values: 300+0x6 600+0x6
       - series: skerry_mirror_interval_seconds{namespace="data", link="paris"}

@@ -8,6 +8,7 @@ import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
@@ -69,6 +71,14 @@ public final class StandaloneServer implements AutoCloseable {
 
   public LocalNode metadataNode() {
     return directory.node(ServerRole.METADATA);
+  }
+
+  /// Returns what would be lost with the cluster, unless the metadata server is not running.
+  public Optional<DataProtection> protection() {
+    return running.stream()
+        .filter(MetadataServer.class::isInstance)
+        .map(server -> ((MetadataServer) server).protection())
+        .findFirst();
   }
 
   private void startNode(LocalNode node) throws IOException {

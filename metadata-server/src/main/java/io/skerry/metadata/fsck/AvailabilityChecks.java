@@ -4,6 +4,8 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.StoredCopy;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.HistoryRow;
@@ -21,6 +23,7 @@ import java.util.TreeSet;
 final class AvailabilityChecks {
   private final FsckContext context;
   private final ChunkAvailability availability;
+  private final CopyFindings copies;
   private Optional<Extent> last = Optional.empty();
 
   /// The first history row of the current file that has a problem.
@@ -29,11 +32,12 @@ final class AvailabilityChecks {
   // Totals for the current file, or for all chunks retained for backups.
   private final Map<ChunkAvailability.Kind, Long> bytes =
       new EnumMap<>(ChunkAvailability.Kind.class);
-  private final Map<ChunkAvailability.Kind, Set<String>> nodes =
+  private final Map<ChunkAvailability.Kind, Set<String>> holders =
       new EnumMap<>(ChunkAvailability.Kind.class);
 
-  AvailabilityChecks(FsckContext context, Set<Integer> excludedNodes) {
+  AvailabilityChecks(FsckContext context, Set<Integer> excludedNodes, CopyFindings copies) {
     this.context = context;
+    this.copies = copies;
     this.availability = new ChunkAvailability(context.state(), excludedNodes);
   }
 
@@ -100,11 +104,28 @@ final class AvailabilityChecks {
   }
 
   private void count(Chunk chunk, long length) {
-    for (ChunkAvailability.Problem problem : availability.problems(chunk)) {
-      bytes.merge(problem.kind(), length, Long::sum);
-      Set<String> names = nodes.computeIfAbsent(problem.kind(), kind -> new TreeSet<>());
-      problem.nodes().forEach(node -> names.add(node.name()));
+    if (chunk.copies().stream()
+        .anyMatch(copy -> !copies.isDamaged(copy) && !copies.isUnavailable(copy.store()))) {
+      return;
     }
+    List<ChunkAvailability.Problem> problems = availability.problems(chunk);
+    Map<ChunkAvailability.Kind, List<String>> found = new EnumMap<>(ChunkAvailability.Kind.class);
+    problems.forEach(it -> found.put(it.kind(), it.nodes().stream().map(Node::name).toList()));
+    if (!problems.isEmpty() && !chunk.copies().isEmpty()) {
+      found.remove(ChunkAvailability.Kind.LOST);
+      for (StoredCopy copy : chunk.copies()) {
+        ChunkAvailability.Kind kind =
+            copies.isDamaged(copy)
+                ? ChunkAvailability.Kind.COPY_DAMAGED
+                : ChunkAvailability.Kind.STORE_UNAVAILABLE;
+        found.computeIfAbsent(kind, _ -> new ArrayList<>()).add(copies.storeName(copy.store()));
+      }
+    }
+    found.forEach(
+        (kind, names) -> {
+          bytes.merge(kind, length, Long::sum);
+          holders.computeIfAbsent(kind, _ -> new TreeSet<>()).addAll(names);
+        });
   }
 
   private void endFile() {
@@ -129,12 +150,12 @@ final class AvailabilityChecks {
     List<String> parts = new ArrayList<>();
     bytes.forEach((kind, count) -> parts.add(describe(kind, count)));
     bytes.clear();
-    nodes.clear();
+    holders.clear();
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }
 
   private String describe(ChunkAvailability.Kind kind, long count) {
-    String names = String.join(", ", nodes.getOrDefault(kind, new TreeSet<>()));
+    String names = String.join(", ", holders.getOrDefault(kind, new TreeSet<>()));
     return switch (kind) {
       case UNCERTAIN ->
           count + " bytes may still be on " + names + " (being replaced); read the file to check";
@@ -143,6 +164,8 @@ final class AvailabilityChecks {
       case OLD_REPLICAS ->
           "old replicas of %d bytes may still be on %s; deleting the file discards them"
               .formatted(count, names);
+      case STORE_UNAVAILABLE -> count + " bytes are in store " + names + ", which is unavailable";
+      case COPY_DAMAGED -> count + " bytes are missing or corrupt in store " + names;
       case ERASED -> "the encryption key for " + count + " bytes was erased";
     };
   }

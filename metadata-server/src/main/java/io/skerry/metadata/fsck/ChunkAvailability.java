@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Determines from the metadata alone whether a chunk is readable. Does not contact storage nodes.
+/// Determines from the metadata alone whether a chunk is readable from storage nodes. Does not
+/// contact them.
 ///
 /// @param excludedNodes nodes to treat as down
 record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
@@ -30,6 +31,10 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
     /// Shards are missing, so the original replicas have not been deleted. Readers are not directed
     /// to them.
     OLD_REPLICAS,
+    /// The chunk's intact copy is in an external store that cannot be read.
+    STORE_UNAVAILABLE,
+    /// The chunk's copy in an external store is missing or corrupt.
+    COPY_DAMAGED,
     /// The chunk's key has been destroyed.
     ERASED
   }

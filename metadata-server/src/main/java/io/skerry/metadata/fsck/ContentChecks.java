@@ -7,12 +7,14 @@ import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.InlineBytes;
 import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.FileType;
@@ -108,6 +110,7 @@ final class ContentChecks {
             .allMatch(id -> isShardOf(id, row)),
         subject,
         "is missing a shard");
+    row.copies().forEach(copy -> checkCopy(row, copy));
     if (row.partOf().isPresent()) {
       context.require(
           context
@@ -132,6 +135,18 @@ final class ContentChecks {
       reconciler.addActual(CheckedCount.RETAINED_CHUNK.of(row.id()), 1);
       reconciler.addActual(CheckedCount.RETAINED_BYTES.of(0, 0), row.length());
     }
+  }
+
+  private void checkCopy(Chunk chunk, StoredCopy copy) {
+    context.require(
+        context
+            .get(Pack.key(copy.pack()))
+            .filter(Pack::isInUse)
+            .filter(pack -> pack.store() == copy.store() && pack.namespace() == chunk.namespace())
+            .filter(pack -> copy.damaged() || copy.range().end() <= pack.content().bytes())
+            .isPresent(),
+        "chunk " + chunk.id(),
+        "has a copy in pack " + copy.pack() + ", which does not contain it");
   }
 
   private boolean isShardOf(ChunkId shard, Chunk parent) {

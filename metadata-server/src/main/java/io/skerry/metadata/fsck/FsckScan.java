@@ -33,9 +33,10 @@ public final class FsckScan {
   /// Creates a scan that reports files with unreadable data instead of checking consistency.
   ///
   /// @param excludedNodes storage nodes to treat as down
-  public FsckScan(StateReader state, Set<Integer> excludedNodes) {
+  /// @param copies must be complete before the first step
+  public FsckScan(StateReader state, Set<Integer> excludedNodes, CopyFindings copies) {
     this.context = new FsckContext(state);
-    passes.addAll(new AvailabilityChecks(context, excludedNodes).passes());
+    passes.addAll(new AvailabilityChecks(context, excludedNodes, copies).passes());
   }
 
   private FsckScan(FsckContext root) {

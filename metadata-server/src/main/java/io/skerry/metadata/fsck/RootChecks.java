@@ -3,6 +3,7 @@ package io.skerry.metadata.fsck;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.MetadataGroup;
@@ -11,13 +12,14 @@ import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
 /// Checks the root group: all references resolve and no ID can be issued twice. Relies on the rows
-/// of nodes and placement groups never being deleted, even after removal.
+/// of nodes, placement groups and stores never being deleted, even after removal.
 final class RootChecks {
   private final FsckContext context;
   private final Set<Integer> gids = new TreeSet<>();
@@ -31,6 +33,10 @@ final class RootChecks {
         new TableScan<Node>(
             Node.all(), row -> checkIdCounter(Counter.Kind.NODE, row.id(), "node " + row.name())),
         new TableScan<PlacementGroup>(PlacementGroup.all(), this::checkPlacementGroup),
+        new TableScan<ExternalStore>(
+            ExternalStore.all(),
+            row -> checkIdCounter(Counter.Kind.STORE, row.id(), "store " + row.name())),
+        new TableScan<Backup>(Backup.all(), row -> checkStore(row.store(), "backup " + row.id())),
         new TableScan<Namespace>(Namespace.all(), this::checkNamespace),
         new TableScan<DeletedNamespace>(
             DeletedNamespace.all(),
@@ -69,6 +75,7 @@ final class RootChecks {
   private void checkNamespace(Namespace row) {
     String subject = "/" + row.name();
     checkIdCounter(Counter.Kind.NAMESPACE, row.id(), subject);
+    row.tiering().ifPresent(tiering -> checkStore(tiering.store(), subject));
     int sharedGroups =
         context.get(ClusterIdentity.singletonKey()).map(ClusterIdentity::dataGroups).orElse(0);
     context.require(
@@ -76,6 +83,13 @@ final class RootChecks {
             || context.get(MetadataGroup.key(row.group())).isPresent(),
         subject,
         "is in metadata group " + row.group() + ", which does not exist");
+  }
+
+  private void checkStore(int store, String subject) {
+    context.require(
+        store == 0 || context.get(ExternalStore.key(store)).isPresent(),
+        subject,
+        "uses store " + store + ", which does not exist");
   }
 
   private void checkRetiredKey(RetiredKey row) {

@@ -39,10 +39,11 @@ public final class BackupReport {
   static Optional<HealthNotice> describeRetention(
       RootGroupSnapshot snapshot, List<GroupReplica> data) {
     long bytes = retainedBytes(data);
-    if (bytes == 0 || snapshot.backups().isEmpty()) {
+    List<Backup> retaining = snapshot.backups().stream().filter(Backup::retainsChunks).toList();
+    if (bytes == 0 || retaining.isEmpty()) {
       return Optional.empty();
     }
-    Backup oldest = snapshot.backups().get(0);
+    Backup oldest = retaining.getFirst();
     return Optional.of(
         new HealthNotice(
             NoticeCode.BACKUP_RETENTION,
@@ -51,12 +52,14 @@ public final class BackupReport {
                     + " (created %s, expires %s)")
                 .formatted(
                     (bytes + (1 << 20) - 1) >> 20,
-                    snapshot.backups().size(),
+                    retaining.size(),
                     oldest.id(),
                     formatTime(oldest.createdAtMillis()),
-                    oldest.isScheduled()
-                        ? "when superseded"
-                        : formatTime(oldest.expiresAtMillis()))));
+                    oldest.store() != 0
+                        ? "when complete"
+                        : oldest.isScheduled()
+                            ? "when superseded"
+                            : formatTime(oldest.expiresAtMillis()))));
   }
 
   /// Reports retained data as a problem. Used when storage nodes are low on space.
@@ -78,8 +81,10 @@ public final class BackupReport {
         new HealthProblem(
             ProblemCode.RESTORE_NOT_FINALIZED,
             Subject.of(Subject.Kind.RESTORE),
-            "restore from backup is not finalized; chunks written after the backup remain"
-                + " unreferenced on the storage nodes",
+            "restore from backup is not finalized; "
+                + (snapshot.stores().isEmpty()
+                    ? "chunks written after the backup remain unreferenced on the storage nodes"
+                    : "stores are read-only, so new data is neither uploaded nor backed up"),
             "verifying the chunks on each storage node; unreferenced chunks are retained",
             "verify your files, then allow deletion of unreferenced chunks: skerry backup"
                 + " finalize-restore"));

@@ -9,6 +9,7 @@ import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.maintenance.repair.SiteBacklog;
 import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
@@ -18,6 +19,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
@@ -26,8 +28,11 @@ import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.store.StoreStatus;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +87,9 @@ public final class HealthCheck {
       List<HealthNotice> warnings,
       List<DataMovement> movements,
       SyncJobCounts syncJobs,
-      MirrorHealth mirrors) {
+      MirrorHealth mirrors,
+      DataProtection protection,
+      List<StoreHealth> stores) {
     public Report {
       problems = List.copyOf(problems);
       activities = List.copyOf(activities);
@@ -100,13 +107,8 @@ public final class HealthCheck {
   public Report report() {
     RootGroupSnapshot snapshot = rootCache.current();
     List<HealthProblem> problems = new ArrayList<>();
-    List<Node> storage =
-        snapshot.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
-    new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
-    new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
-    addCaProblem(snapshot, problems);
-    boolean allHaveLeaders = addGroupProblems(snapshot, problems);
-    new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
+    List<Node> storage = storageNodes(snapshot);
+    boolean allHaveLeaders = addServerProblems(snapshot, problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
     storage.forEach(node -> addNodeProblems(snapshot, node, repair, problems));
     problems.addAll(repair.groupProblems());
@@ -114,20 +116,22 @@ public final class HealthCheck {
     addWorkerProblems(snapshot, problems);
     CompactionReport compaction = CompactionReport.of(groups.data());
     compaction.problem(snapshot).ifPresent(problems::add);
-    problems.addAll(new ErasureCodingReport(snapshot).problems());
     Optional<HealthNotice> retention = addBackupProblems(snapshot, storage, problems);
     PauseReport pauses = PauseReport.of(rootCache);
     problems.addAll(pauses.problems());
     MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
     problems.addAll(mirrors.problems());
+    List<NamespaceData> data = NamespaceData.all(snapshot, groups);
+    ProtectionReport protection = protectionReport(snapshot, data);
+    TieringReport tiering = TieringReport.of(snapshot, data, storeReports(), clock.millis());
+    problems.addAll(tiering.problems());
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     long missingReplicas = addMissingReplicas(repair, problems);
-    HealthStatus status = problems.isEmpty() ? HealthStatus.OK : HealthStatus.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
     List<MovementTracker.Work> work = repair.work();
     return new Report(
-        writable ? status : HealthStatus.FAILED,
+        status(writable && !tiering.blocksReads(), problems),
         problems,
         missingReplicas,
         inconsistent,
@@ -135,6 +139,7 @@ public final class HealthCheck {
                 pauses.activities().stream(),
                 syncJobs.note().stream(),
                 mirrors.activities().stream(),
+                tiering.activities().stream(),
                 progress.describe(work).stream().filter(it -> !problems.isEmpty()),
                 repair.describeRebalance().stream(),
                 repair.describeBlockingWriters().stream(),
@@ -142,10 +147,57 @@ public final class HealthCheck {
                 backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
-        warnings(snapshot),
+        warnings(snapshot, protection),
         work.stream().map(progress::movement).toList(),
         syncJobs,
-        mirrors);
+        mirrors,
+        protection.protection(),
+        tiering.stores());
+  }
+
+  private static HealthStatus status(boolean available, List<HealthProblem> problems) {
+    if (!available) {
+      return HealthStatus.FAILED;
+    }
+    return problems.isEmpty() ? HealthStatus.OK : HealthStatus.DEGRADED;
+  }
+
+  private static List<Node> storageNodes(RootGroupSnapshot snapshot) {
+    return snapshot.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
+  }
+
+  /// Returns what would be lost with the cluster, from the local replicas. Needs no leader.
+  public DataProtection protection() {
+    RootGroupSnapshot snapshot = rootCache.current();
+    return protectionReport(snapshot, NamespaceData.all(snapshot, groups)).protection();
+  }
+
+  private ProtectionReport protectionReport(RootGroupSnapshot snapshot, List<NamespaceData> data) {
+    long interval = groups.root().readApplied(it -> it.counter(Counter.Kind.BACKUP_INTERVAL, 0));
+    return new ProtectionReport(snapshot, data, Duration.ofSeconds(interval), clock.instant());
+  }
+
+  private Map<Subject, List<StoreStatus>> storeReports() {
+    Map<Subject, List<StoreStatus>> reports = new HashMap<>();
+    heartbeats
+        .stores()
+        .byServer()
+        .forEach(
+            (principal, stores) -> {
+              String[] parts = principal.split("/", 2);
+              reports.put(Subject.server(Role.parse(parts[0]).orElseThrow(), parts[1]), stores);
+            });
+    return reports;
+  }
+
+  /// Returns whether every data group has a leader.
+  private boolean addServerProblems(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
+    new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
+    addCaProblem(snapshot, problems);
+    boolean allHaveLeaders = addGroupProblems(snapshot, problems);
+    new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
+    return allHaveLeaders;
   }
 
   private void addCaProblem(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
@@ -185,8 +237,9 @@ public final class HealthCheck {
         .flatMap(lines -> lines);
   }
 
-  private List<HealthNotice> warnings(RootGroupSnapshot snapshot) {
+  private List<HealthNotice> warnings(RootGroupSnapshot snapshot, ProtectionReport protection) {
     List<HealthNotice> warnings = new ArrayList<>();
+    protection.warning().ifPresent(warnings::add);
     if (groups.root().voters().size() == 1) {
       warnings.add(
           new HealthNotice(
@@ -320,6 +373,7 @@ public final class HealthCheck {
   }
 
   private void addWorkerProblems(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    problems.addAll(new ErasureCodingReport(snapshot).problems());
     for (Node node : snapshot.nodes()) {
       if (node.role() == Role.WORKER && !node.up()) {
         problems.add(

@@ -90,6 +90,7 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.StoreResources;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
@@ -143,6 +144,7 @@ public final class MetadataServer implements AutoCloseable {
   private final StoreRegistry stores;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
+  private Optional<HealthCheck> healthCheck = Optional.empty();
 
   private MetadataServer(MetadataConfig config, InstantSource clock) {
     this.config = config;
@@ -177,6 +179,11 @@ public final class MetadataServer implements AutoCloseable {
       server.close();
       throw e;
     }
+  }
+
+  /// Returns what would be lost with the cluster, according to this server's replicas.
+  public DataProtection protection() {
+    return healthCheck.orElseThrow().protection();
   }
 
   private void open(Consumer<Throwable> fatal) throws StartRefusedException {
@@ -520,6 +527,7 @@ public final class MetadataServer implements AutoCloseable {
     new NamespaceMetrics(groups, state.rootCache()).bind(serverMetrics);
     serverMetrics.bindCertificates(tls);
     metrics.bindAdmission(admission);
+    healthCheck = Optional.of(health);
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
     return new StatusPort.Pages(page::health, page::unreadyReason, serverMetrics::scrape);

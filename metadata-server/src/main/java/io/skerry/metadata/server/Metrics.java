@@ -69,6 +69,7 @@ final class Metrics {
     bindAsyncSites(() -> root.isLeader() ? health.asyncSites() : Map.of());
     HealthMetrics gauges = new HealthMetrics(root, health);
     new MirrorMetrics(metrics, gauges).bind();
+    new StoreMetrics(metrics, gauges).bind();
     metrics.gauge(
         "skerry_health_status",
         "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the root group leader.",
@@ -79,7 +80,7 @@ final class Metrics {
         () -> gauges.value(report -> report.problems().size()));
     metrics.gauge(
         "skerry_backup_last_success_timestamp_seconds",
-        "Time of the last complete backup, or 0. NaN except on the root group leader.",
+        "Time of the last backup of any kind, or 0. NaN except on the root group leader.",
         () -> root.isLeader() ? BackupReport.lastSuccessMillis(root) / 1e3 : Double.NaN);
     metrics.gauge(
         "skerry_replicas_missing",

@@ -19,14 +19,19 @@ import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.chunk.Sweep;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.state.Change;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.PackFormat;
+import io.skerry.proto.types.PackRange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +43,13 @@ import org.junit.jupiter.api.Test;
 class P7DataAvailabilityTest {
   private static final FsckFinding UNAVAILABLE =
       new FsckFinding("/demo/d/f", "2000 bytes are unavailable, stored on s1, s2, s3");
+  private static final String DAMAGED = "2000 bytes are missing or corrupt in store cold";
+  private static final int BLOCK_BYTES = 65_536;
+  private static final Pack PACK =
+      new Pack(new ChunkId(1, 999), 1, 1, Pack.State.STORED, Pack.Content.NONE, 0, 0);
 
   private final MetadataFixture fixture = new MetadataFixture(500);
+  private final CopyFindings copies = new CopyFindings(_ -> "cold");
   private final long session = fixture.openSession(ALICE);
   private final ChunkId id = fixture.allocateChunks(ALICE, session, 1).getFirst();
 
@@ -68,7 +78,7 @@ class P7DataAvailabilityTest {
   }
 
   private List<FsckFinding> fsckWithout(Integer... nodes) {
-    FsckScan scan = new FsckScan(fixture.store(), Set.of(nodes));
+    FsckScan scan = new FsckScan(fixture.store(), Set.of(nodes), copies);
     List<FsckFinding> findings = new ArrayList<>();
     while (!scan.isFinished()) {
       findings.addAll(scan.step(1));
@@ -120,6 +130,48 @@ class P7DataAvailabilityTest {
 
     put(Sweep.begin(pg, 4, 2).advance(id, 1));
     assertEquals(List.of(), fsckWithout(1, 2, 3));
+  }
+
+  /// Copies the chunk to a pack and returns its object.
+  private byte[] copyToStore() {
+    ByteBuffer object = ByteBuffer.allocate(PackFormat.maxEntryBytes(2_000, BLOCK_BYTES));
+    int encrypted = object.capacity() - PackFormat.headerBytes(1);
+    PackFormat.write(object, id, List.of(ByteBuffer.allocate(encrypted)));
+    put(PACK);
+    put(chunk().withCopy(new StoredCopy(new PackRange(1, PACK.id(), 0, object.capacity()), false)));
+    return object.array();
+  }
+
+  @Test
+  void copyInStoreMattersOnlyWithoutReplicas() {
+    copyToStore();
+    assertEquals(List.of(), CopyFindings.dependentChunks(fixture.store(), Set.of(1, 2), PACK));
+    assertEquals(
+        List.of(chunk()), CopyFindings.dependentChunks(fixture.store(), Set.of(1, 2, 3), PACK));
+    assertEquals(List.of(), fsckWithout(1, 2, 3));
+
+    copies.addMissing(PACK);
+    assertEquals(List.of(), fsckWithout(1, 2));
+    assertEquals(
+        List.of(new FsckFinding("/demo/d/f", UNAVAILABLE.description() + "; " + DAMAGED)),
+        fsckWithout(1, 2, 3));
+  }
+
+  @Test
+  void externalChunkIsReportedIfItsStoreIsUnavailableOrItsEntryCorrupt() {
+    byte[] object = copyToStore();
+    put(chunk().asExternal());
+    copies.addCorrupt(PACK, object, List.of(chunk()), BLOCK_BYTES);
+    assertEquals(List.of(), fsckWithout());
+
+    copies.addUnavailable(1);
+    assertEquals(
+        List.of(new FsckFinding("/demo/d/f", "2000 bytes are in store cold, which is unavailable")),
+        fsckWithout());
+
+    object[object.length - 1]++;
+    copies.addCorrupt(PACK, object, List.of(chunk()), BLOCK_BYTES);
+    assertEquals(List.of(new FsckFinding("/demo/d/f", DAMAGED)), fsckWithout());
   }
 
   /// Erasure-codes the chunk, placing shard n on node n + 1.

@@ -13,6 +13,8 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -84,7 +86,9 @@ class StandaloneTest {
                 () -> {
                   HealthReport report = admin.cluster().health();
                   assertEquals(List.of(), report.problems());
-                  assertEquals(List.of(), report.warnings());
+                  assertEquals(
+                      List.of(NoticeCode.NO_COMPLETE_BACKUP),
+                      report.warnings().stream().map(HealthNotice::code).toList());
                   assertEquals(0, report.missingReplicas());
                 });
       }

@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.cli.mount.MountMetrics;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorSpec;
+import io.skerry.client.admin.StoreSpec;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.Opcode;
@@ -102,12 +103,15 @@ final class MetricsReferenceTest {
     BY_ROLE.put("Sync daemon", scrape(metrics -> JobMetrics.bind(metrics, () -> List.of(job))));
   }
 
-  /// Some metrics exist only with an asynchronous site, a quota, a mirror link or a failed call.
+  /// Some metrics exist only with an asynchronous site, a quota, a store, a mirror link or a failed
+  /// call.
   private static void createOptionalSeries(LocalCluster cluster, Skerry admin, Path home)
       throws Exception {
     CliRun cli = CliRun.of(cluster, home, List.of("admin"));
     cli.succeed("namespace create far --sites a=1,b=1 --async-sites b --min-replicas 1".split(" "));
     cli.succeed("namespace", "set", "far", "quota-bytes=1G", "quota-inodes=100");
+    Path store = Files.createDirectory(home.resolveSibling("store"));
+    admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
     var peer = new MirrorConfig.Peer("other", "demo", "");
     var role = MirrorConfig.Role.PRIMARY;
     var settings = MirrorConfig.Settings.DEFAULT;
@@ -122,6 +126,9 @@ final class MetricsReferenceTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> StatusPages.text(cluster, "m1").contains("skerry_async_site_backlog_bytes"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> StatusPages.text(cluster, "m1").contains("skerry_store_backlog_bytes"));
   }
 
   private static List<Metric> scrape(Consumer<ServerMetrics> definitions) {

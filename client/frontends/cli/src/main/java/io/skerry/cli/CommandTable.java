@@ -31,6 +31,7 @@ import io.skerry.cli.file.MakeDirectoryCommand;
 import io.skerry.cli.file.MoveCommand;
 import io.skerry.cli.file.QuotaCommand;
 import io.skerry.cli.file.ReadLinkCommand;
+import io.skerry.cli.file.RecallCommand;
 import io.skerry.cli.file.RemoveCommand;
 import io.skerry.cli.file.SetAclCommand;
 import io.skerry.cli.file.ShareCommand;
@@ -108,6 +109,7 @@ final class CommandTable {
                   new Entry("find", FindCommand::new),
                   new Entry("checksum", ChecksumCommand::new),
                   new Entry("watch", WatchCommand::new),
+                  new Entry("recall", RecallCommand::new),
                   new Entry("snapshot", SnapshotCommand::new),
                   new Entry("version", VersionCommand::new),
                   new Entry("trash", TrashCommand::new))),

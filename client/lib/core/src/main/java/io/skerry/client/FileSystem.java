@@ -2,12 +2,14 @@ package io.skerry.client;
 
 import io.skerry.client.admin.DirectoryQuotas;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /// The files and directories of a cluster. Thread-safe. Calls block and retry transient failures
@@ -353,6 +355,21 @@ public interface FileSystem {
   /// @param countLink called on this thread with the inode ID for each name of a file that has
   ///   several; returns whether to count that name. For example, `new HashSet<Long>()::add`.
   TreeUsage usage(String path, LinkPolicy links, LongPredicate countLink) throws SkerryException;
+
+  /// Returns how much of the data of a file or tree is local and how much is in external stores.
+  /// Shared data counts once for each name. Symbolic links inside the tree are not followed, and
+  /// directories that the caller may not list are skipped.
+  DataLocation dataLocation(String path) throws SkerryException;
+
+  /// Copies the data of a file or tree from external stores back to storage nodes, and waits until
+  /// it is local. Requires only read permission. If the caller stops waiting, the cluster still
+  /// copies what was requested. Files that are moved meanwhile may be missed.
+  ///
+  /// @param progress called on this thread, at most twice a second
+  /// @return the final state, in which no bytes remain
+  /// @throws SkerryException UNAVAILABLE if a store is unavailable or no data arrives for five
+  ///   minutes
+  TreeRecall recall(String path, Consumer<TreeRecall> progress) throws SkerryException;
 
   /// Returns capacity, usage and quotas, like `statfs(2)`.
   ///

@@ -276,7 +276,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
       }
       excludedNodes.addAll(matching);
     }
-    return FsckSource.forData(resolver.groups(), excludedNodes);
+    return FsckSource.forData(resolver, stores, excludedNodes);
   }
 
   /// Closes all open cursors.

@@ -178,6 +178,7 @@ final class ClusterReplies {
         .addAllActivities(report.activities().stream().map(HealthMessages::encode).toList())
         .addAllWarnings(report.warnings().stream().map(HealthMessages::encode).toList())
         .addAllMovements(report.movements().stream().map(HealthMessages::encode).toList())
+        .setProtection(HealthMessages.encode(report.protection()))
         .build();
   }
 

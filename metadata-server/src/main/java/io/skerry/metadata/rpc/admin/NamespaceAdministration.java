@@ -10,6 +10,7 @@ import io.skerry.metadata.command.policy.UpdateNamespace;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.AsyncSiteReport;
+import io.skerry.metadata.health.NamespaceData;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.mirror.Mirror;
@@ -39,6 +40,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.HealthMessages;
 import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
@@ -110,6 +112,8 @@ final class NamespaceAdministration {
                       .toList())
               .setHistoryBytes(readCounter(Counter.Kind.HISTORY_BYTES, row))
               .setHistoryRows(readCounter(Counter.Kind.HISTORY_ROWS, row))
+              .setDataLocation(
+                  HealthMessages.encode(NamespaceData.of(row, resolver.groups()).location(rows)))
               .putAllMirrorRoles(mirrorRoles(row))
               .setErasureCodedBytes(readCounter(Counter.Kind.ERASURE_CODED_BYTES, row))
               .setPendingTranscodeBytes(readCounter(Counter.Kind.TRANSCODE_REMAINING, row)));

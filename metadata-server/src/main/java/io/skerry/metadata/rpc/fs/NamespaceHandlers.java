@@ -64,6 +64,7 @@ public final class NamespaceHandlers implements BindableService {
   private final ReadCalls readCalls;
   private final MetadataReads lookups;
   private final TreeRemovals removals;
+  private final DataLocationCalls locations;
 
   public NamespaceHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -77,6 +78,7 @@ public final class NamespaceHandlers implements BindableService {
     this.readCalls = new ReadCalls(shared);
     this.lookups = new MetadataReads(resolver, files, calls);
     this.removals = new TreeRemovals(calls, mutations);
+    this.locations = new DataLocationCalls(shared, files);
   }
 
   @Override
@@ -85,6 +87,8 @@ public final class NamespaceHandlers implements BindableService {
         .unary(NamespaceServiceGrpc.getStatMethod(), lookups::stat)
         .unary(NamespaceServiceGrpc.getListMethod(), lookups::list)
         .unary(NamespaceServiceGrpc.getSummarizeTreeMethod(), lookups::sum)
+        .unary(NamespaceServiceGrpc.getLocateDataMethod(), locations::locate)
+        .unary(NamespaceServiceGrpc.getRecallDataMethod(), locations::recall)
         .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)
         .async(NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), this::setDirectoryQuota)
         .unary(NamespaceServiceGrpc.getOpenFileMethod(), readCalls::openFile)

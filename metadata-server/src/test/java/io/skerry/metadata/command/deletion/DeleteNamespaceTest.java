@@ -16,6 +16,7 @@ import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.keys.AdvanceReencryption;
 import io.skerry.metadata.command.keys.StartReencryption;
 import io.skerry.metadata.command.snapshot.AdvanceSiteRecoveryPoint;
+import io.skerry.metadata.fsck.CopyFindings;
 import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
@@ -84,7 +85,10 @@ class DeleteNamespaceTest {
     add(content);
     fixture.assertRejected(ErrorCode.DIRECTORY_NOT_EMPTY, delete(false));
     fixture.runOk(delete(true));
-    assertEquals(List.of(), new FsckScan(fixture.store(), Set.of()).step(Integer.MAX_VALUE));
+    assertEquals(
+        List.of(),
+        new FsckScan(fixture.store(), Set.of(), new CopyFindings(String::valueOf))
+            .step(Integer.MAX_VALUE));
     new PurgeCheck(fixture.store(), 1).run();
   }
 

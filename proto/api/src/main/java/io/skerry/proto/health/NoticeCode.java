@@ -25,6 +25,13 @@ public enum NoticeCode implements DiagnosticCode {
   ASYNC_SITE_MAY_LEAD(
       "Commits wait for an asynchronous site whenever its voter is the leader.",
       "Set `leader-site` to a synchronous site."),
+  NO_COMPLETE_BACKUP(
+      "No backup contains file data, so the files would be lost with this machine or cluster.",
+      "Add a store, then run `skerry backup schedule --store NAME`."),
+  COMPLETE_BACKUP_OLD(
+      "The last backup with file data is over 36 hours old, and older than two intervals of the "
+          + "schedule.",
+      "Run `skerry backup schedule --store NAME`, or fix the problems that stop the schedule."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),
   DRAIN_PROGRESS("A storage node's replicas are being copied to other nodes.", "None."),
@@ -58,6 +65,11 @@ public enum NoticeCode implements DiagnosticCode {
       "See `skerry sync status --all`."),
   BACKUP_RETENTION(
       "Backups retain data that has been deleted.", "To free the space, release the backups."),
+  STORE_UPLOAD(
+      "Data is waiting to be copied to a store, for tiering or for a backup.", "Keep a worker up."),
+  STORE_RECALL(
+      "A namespace without tiering has data that is only in a store, and is copying it back.",
+      "Keep enough storage free."),
   CA_ROTATION("The CA is being rotated, and both CAs are trusted.", "See `skerry key list`."),
   MAC_ROTATION(
       "The MAC secret is being rotated, and the previous one is still accepted.",

@@ -153,6 +153,18 @@ public enum ProblemCode implements DiagnosticCode {
       "The cluster was restored from a backup and retains the chunks that were written after "
           + "it.",
       "Verify your files, then run `skerry backup finalize-restore`."),
+  STORE_UNAVAILABLE(
+      "Some servers cannot use a store. Uploads wait, and data that is only in the store may be "
+          + "unreadable.",
+      "Fix the cause that the problem names. `skerry store show NAME` lists it for each server."),
+  STORE_TAKEN_OVER(
+      "A cluster restored from a backup of this one owns the store, so this one only reads there.",
+      "Stop this cluster if the other replaces it. Otherwise use another store."),
+  STORE_NEEDS_WORKER(
+      "Data is waiting to be copied to a store, and no worker is up.", "Start a worker."),
+  STORE_DATA_DAMAGED(
+      "The only copy of some data is missing or corrupt in its store.",
+      "Restore the objects in the store, or replace the files that `skerry fsck --data` lists."),
   MIRROR_FAILOVER_UNFINISHED(
       "A failover was interrupted, and the namespace is read-only.",
       "Run `skerry mirror failover` again."),

@@ -15,13 +15,14 @@ public record Subject(Kind kind, String id) {
 
   /// What a subject is.
   public enum Kind implements Labeled {
-    /// Identified by its name, as are storage nodes, workers, namespaces, users and jobs.
+    /// Identified by its name, as are storage nodes, workers, namespaces, users, jobs and stores.
     METADATA_SERVER,
     STORAGE_NODE,
     WORKER,
     NAMESPACE,
     USER,
     JOB,
+    STORE,
     /// Identified by its number, as are placement groups.
     METADATA_GROUP,
     PLACEMENT_GROUP,
@@ -89,6 +90,11 @@ public record Subject(Kind kind, String id) {
   /// Returns a file or directory on a server's own host.
   public static Subject localPath(Path path) {
     return new Subject(Kind.LOCAL_PATH, path.toString());
+  }
+
+  /// Returns an external store.
+  public static Subject store(String name) {
+    return new Subject(Kind.STORE, name);
   }
 
   /// Returns a background job.

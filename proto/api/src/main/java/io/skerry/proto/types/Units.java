@@ -41,6 +41,16 @@ public final class Units {
     return millis == 0 ? "0s" : millis / UNIT_MILLIS[unit] + TIME_UNITS.get(unit);
   }
 
+  /// Formats a duration for a sentence, rounded down: 45 s, 90 min, 36 h, 12 days.
+  public static String formatRoundedDuration(Duration duration) {
+    if (duration.toDays() >= 2) {
+      return duration.toDays() + " days";
+    } else if (duration.toHours() >= 2) {
+      return duration.toHours() + " h";
+    }
+    return duration.toMinutes() >= 2 ? duration.toMinutes() + " min" : duration.toSeconds() + " s";
+  }
+
   /// Parses a size such as `4096`, `1.5M` or `2GiB`. Units are case-insensitive powers of 1024.
   ///
   /// @return the number of bytes, rounded down; never negative

@@ -1,16 +1,22 @@
 package io.skerry.proto.wire;
 
 import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.rpc.DataLocationInfo;
 import io.skerry.proto.rpc.DataMovementInfo;
+import io.skerry.proto.rpc.DataProtectionInfo;
 import io.skerry.proto.rpc.NoticeInfo;
 import io.skerry.proto.rpc.ProblemInfo;
 import io.skerry.proto.rpc.SubjectInfo;
+import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.Labeled;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// Converts the values in a health report to and from protobuf. Decoding accepts reports from newer
@@ -47,6 +53,34 @@ public final class HealthMessages {
         .setPlacementGroups(movement.placementGroups())
         .setEtaSeconds(movement.etaSeconds())
         .setComplete(movement.complete())
+        .build();
+  }
+
+  public static DataProtectionInfo encode(DataProtection protection) {
+    DataProtectionInfo.Builder info =
+        DataProtectionInfo.newBuilder()
+            .setSingleMachine(protection.singleMachine())
+            .setUnprotectedBytes(protection.unprotectedBytes())
+            .setAtRisk(protection.atRisk())
+            .setOperatorAction(protection.operatorAction());
+    protection
+        .lastBackup()
+        .ifPresent(
+            it ->
+                info.setLastBackup(
+                    DataProtectionInfo.CompleteBackup.newBuilder()
+                        .setId(it.id())
+                        .setStore(it.store())
+                        .setCreatedAtMillis(it.created().toEpochMilli())
+                        .setAgeMillis(it.age().toMillis())));
+    return info.build();
+  }
+
+  public static DataLocationInfo encode(DataLocation location) {
+    return DataLocationInfo.newBuilder()
+        .setLocalBytes(location.localBytes())
+        .setExternalBytes(location.externalBytes())
+        .putAllStoreBytes(location.storeBytes())
         .build();
   }
 
@@ -89,6 +123,27 @@ public final class HealthMessages {
                     info.getPlacementGroups(),
                     info.getEtaSeconds(),
                     info.getComplete()));
+  }
+
+  public static DataProtection decode(DataProtectionInfo info) {
+    return new DataProtection(
+        Optional.of(info.getLastBackup())
+            .filter(_ -> info.hasLastBackup())
+            .map(
+                it ->
+                    new DataProtection.CompleteBackup(
+                        it.getId(),
+                        it.getStore(),
+                        Instant.ofEpochMilli(it.getCreatedAtMillis()),
+                        Duration.ofMillis(it.getAgeMillis()))),
+        info.getSingleMachine(),
+        info.getUnprotectedBytes(),
+        info.getAtRisk(),
+        info.getOperatorAction());
+  }
+
+  public static DataLocation decode(DataLocationInfo info) {
+    return new DataLocation(info.getLocalBytes(), info.getExternalBytes(), info.getStoreBytesMap());
   }
 
   private static Subject decode(SubjectInfo info) {

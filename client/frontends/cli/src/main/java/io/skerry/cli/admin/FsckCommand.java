@@ -42,7 +42,8 @@ public final class FsckCommand extends Subcommand {
       names = "--data",
       description =
           "List unreadable files instead: their data is only on nodes that are down, has no known"
-              + " good replica, or its key was erased.")
+              + " good replica, is missing or corrupt in its store, or its key"
+              + " was erased.")
   private boolean checkData;
 
   @Option(

@@ -8,6 +8,7 @@ import io.skerry.client.admin.ClusterHealth;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.Outage;
 import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
     footer = {"  skerry health", "  skerry health --json"})
 public final class HealthCommand extends Subcommand {
 
-  /// The counts are empty if the root group has no quorum.
+  /// The counts and `protection` are empty if the root group has no quorum.
   private record Result(
       HealthStatus status,
       List<HealthProblem> problems,
@@ -36,6 +37,7 @@ public final class HealthCommand extends Subcommand {
       List<HealthNotice> activities,
       List<HealthNotice> warnings,
       List<DataMovement> movements,
+      Optional<DataProtection> protection,
       Optional<Outage> outage) {}
 
   @Option(names = "--json", description = "Print a JSON object.")
@@ -63,6 +65,7 @@ public final class HealthCommand extends Subcommand {
                   report.map(HealthReport::activities).orElse(List.of()),
                   report.map(HealthReport::warnings).orElse(List.of()),
                   report.map(HealthReport::movements).orElse(List.of()),
+                  report.map(HealthReport::protection),
                   outage));
     } else {
       printLine("status: " + status);
@@ -76,6 +79,7 @@ public final class HealthCommand extends Subcommand {
   private void printSummary(HealthReport report) {
     printLine("missing replicas: " + report.missingReplicas());
     printLine("inconsistent replicas: " + report.inconsistent());
+    report.protection().lines().forEach(this::printLine);
     report.warnings().forEach(warning -> printLine("warning: " + warning.line()));
     report.activities().forEach(activity -> printLine(activity.line()));
   }

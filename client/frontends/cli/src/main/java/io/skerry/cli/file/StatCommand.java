@@ -16,6 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stat",
     header = "Show a file's attributes.",
+    description =
+        "Also shows whether the data is local or in an external store; see skerry recall.",
     footer = {
       "  skerry stat /demo/report.pdf",
       "  skerry stat -c '%%n %%s %%U:%%G %%a' /demo/report.pdf",
@@ -57,6 +59,9 @@ public final class StatCommand extends PathCommand {
       terminal().out().print(formatted(format.get(), status) + '\n');
     } else {
       print(status);
+      if (status.isRegular() && status.storedBytes() > 0) {
+        printLine("  Data: " + files.dataLocation(path.path()).summary());
+      }
     }
   }
 

@@ -44,8 +44,9 @@ public interface ClusterAdmin {
   /// @return the number of rows scanned
   long fsck(Consumer<FsckFinding> onFinding) throws SkerryException;
 
-  /// Reports files with data that is only on nodes that are down or has no intact replica. Uses
-  /// metadata only and reads no file data. Requires the admin role. Restarts like [#fsck].
+  /// Reports files with data that is only on nodes that are down or has no intact replica. Reads no
+  /// data from storage nodes, but checks the objects in external stores that hold an only copy.
+  /// Requires the admin role. Restarts like [#fsck].
   ///
   /// @param assumedDown additional storage nodes to treat as down: node names or `site/SITE`
   /// @param onFinding called for each path of an affected file

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
@@ -15,6 +16,7 @@ import java.util.List;
 /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
 ///   status
 /// @param movements the progress of repair, rebalancing and drains
+/// @param protection the last complete backup, and what would be lost with the cluster
 public record HealthReport(
     HealthStatus status,
     List<HealthProblem> problems,
@@ -22,7 +24,8 @@ public record HealthReport(
     long inconsistent,
     List<HealthNotice> activities,
     List<HealthNotice> warnings,
-    List<DataMovement> movements) {
+    List<DataMovement> movements,
+    DataProtection protection) {
   public HealthReport {
     problems = List.copyOf(problems);
     activities = List.copyOf(activities);

@@ -3,6 +3,7 @@ package io.skerry.client.admin;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
@@ -23,6 +24,8 @@ import java.util.Map;
 /// @param historyRows metadata rows kept for snapshots and file versions; set only in listings
 /// @param asyncSiteStatus the backlog of each asynchronous site; set only in listings
 /// @param mirrorRoles the role in each mirror link, by its name; set only in listings
+/// @param dataLocation where its data is, with history but without inline files; set only in
+///   listings
 public record NamespaceStatus(
     int id,
     String name,
@@ -39,7 +42,8 @@ public record NamespaceStatus(
     long historyBytes,
     long historyRows,
     List<AsyncSiteStatus> asyncSiteStatus,
-    Map<String, MirrorConfig.Role> mirrorRoles) {
+    Map<String, MirrorConfig.Role> mirrorRoles,
+    DataLocation dataLocation) {
   /// Returns the value of a setting, as in `get(NamespaceSetting.REPLICAS)`.
   public <T> T get(NamespaceSetting<T> setting) {
     return settings.get(setting);

@@ -26,6 +26,7 @@ import io.skerry.client.Timestamps;
 import io.skerry.client.Trash;
 import io.skerry.client.TreeClone;
 import io.skerry.client.TreeEntry;
+import io.skerry.client.TreeRecall;
 import io.skerry.client.TreeUsage;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.DirectoryQuotas;
@@ -36,6 +37,7 @@ import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.lock.LockCalls;
 import io.skerry.client.internal.namespace.AttributeCalls;
+import io.skerry.client.internal.namespace.DataLocationCalls;
 import io.skerry.client.internal.namespace.DirectoryPage;
 import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
@@ -82,6 +84,7 @@ import io.skerry.proto.rpc.SummarizeTreeReply;
 import io.skerry.proto.rpc.SummarizeTreeRequest;
 import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
+import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +95,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /// Implements the file API: parses paths, sends namespace operations to the metadata servers and
@@ -679,6 +683,16 @@ final class RemoteFileSystem implements FileSystem {
       request.clearCursor().addAllCursor(reply.getCursorList());
     } while (reply.getCursorCount() > 0);
     return sum;
+  }
+
+  @Override
+  public DataLocation dataLocation(String path) throws SkerryException {
+    return new DataLocationCalls(calls, parseInNamespace(path)).locate();
+  }
+
+  @Override
+  public TreeRecall recall(String path, Consumer<TreeRecall> progress) throws SkerryException {
+    return new DataLocationCalls(calls, parseInNamespace(path)).recall(progress);
   }
 
   @Override

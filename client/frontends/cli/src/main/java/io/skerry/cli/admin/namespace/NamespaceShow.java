@@ -65,6 +65,13 @@ public final class NamespaceShow extends AdminCommand {
                 Quantity.formatBytes(found.historyBytes()),
                 found.historyBytes() < 1024 ? " bytes" : "",
                 found.historyRows()));
+    printLine("data:           " + found.dataLocation().summary());
+    printFaultTolerance(found);
+    found.asyncSiteStatus().forEach(this::printAsyncSite);
+    printSettings(found);
+  }
+
+  private void printFaultTolerance(NamespaceStatus found) {
     int toleratedFailures = found.get(NamespaceSetting.MIN_REPLICAS) - 1;
     printLine(
         toleratedFailures < 1
@@ -72,8 +79,6 @@ public final class NamespaceShow extends AdminCommand {
             : "survives:       the loss of "
                 + toleratedFailures
                 + (toleratedFailures == 1 ? " node" : " nodes"));
-    found.asyncSiteStatus().forEach(this::printAsyncSite);
-    printSettings(found);
   }
 
   private void printSettings(NamespaceStatus found) {

@@ -124,7 +124,8 @@ final class ClusterMapper {
         notices(reply.getWarningsList()),
         reply.getMovementsList().stream()
             .flatMap(it -> HealthMessages.decode(it).stream())
-            .toList());
+            .toList(),
+        HealthMessages.decode(reply.getProtection()));
   }
 
   private static List<HealthNotice> notices(List<NoticeInfo> notices) {
@@ -148,7 +149,8 @@ final class ClusterMapper {
         namespace.getHistoryBytes(),
         namespace.getHistoryRows(),
         namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
-        mirrorRoles(namespace));
+        mirrorRoles(namespace),
+        HealthMessages.decode(namespace.getDataLocation()));
   }
 
   private static Map<String, MirrorConfig.Role> mirrorRoles(NamespaceInfo namespace) {

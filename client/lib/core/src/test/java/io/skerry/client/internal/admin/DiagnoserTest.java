@@ -8,6 +8,7 @@ import io.skerry.client.ContentLocation;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.Diagnosis;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.ProblemCode;
@@ -83,7 +84,14 @@ class DiagnoserTest {
 
   private static HealthReport health(HealthProblem... problems) {
     return new HealthReport(
-        HealthStatus.DEGRADED, List.of(problems), 0, 0, List.of(), List.of(), List.of());
+        HealthStatus.DEGRADED,
+        List.of(problems),
+        0,
+        0,
+        List.of(),
+        List.of(),
+        List.of(),
+        new DataProtection(Optional.empty(), false, 0, "", ""));
   }
 
   private static Diagnosis group(int id, HealthProblem... problems) {

@@ -4,7 +4,7 @@ import { html } from '../lib/html.js';
 import { Async, Meter, PageHeader, Stat } from '../ui/components.js';
 import { Icon } from '../ui/icons.js';
 import { TrafficCharts } from './cluster/charts.js';
-import { Activities, Movements, Problems, Warnings } from './cluster/health.js';
+import { Activities, Backups, Movements, Problems, Warnings } from './cluster/health.js';
 import { disksOf, groupBy, isUp, totalSpace, used, useCluster } from './cluster/model.js';
 import { OutageDetails, OutageNotice } from './cluster/outage.js';
 import { Topology } from './cluster/topology.js';
@@ -54,6 +54,7 @@ const Dashboard = ({ cluster, cluster: { status, problems, outage, health } }) =
   <${Problems} status=${status} problems=${problems} />
   ${outage && html`<${OutageDetails} outage=${outage} />`}
   ${health && html`<${Movements} movements=${health.movements} />`}
+  ${health && html`<${Backups} protection=${health.protection} />`}
   <${TrafficCharts} />
   ${health && html`
     <${Warnings} health=${health} />

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { capitalize, count, duration, plural } from '../../lib/format.js';
+import { capitalize, count, dateTime, duration, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
-import { Button, Card, Empty, Meter } from '../../ui/components.js';
+import { Button, Card, Empty, Meter, Properties } from '../../ui/components.js';
 import { Icon } from '../../ui/icons.js';
 
 const COLLAPSED_ITEMS = 4;
@@ -48,6 +48,19 @@ export const Warnings = ({ health }) => html`
 
 export const Activities = ({ health }) => html`
   <${Findings} title="Background activity" items=${notices(health.activities, 'neutral', 'clock')} />`;
+
+export function Backups({ protection: { lastBackup, singleMachine, atRisk, operatorAction } }) {
+  const last = lastBackup && html`
+    <span title=${dateTime(lastBackup.created)}>
+      ${duration(lastBackup.ageMillis, Math.floor)} ago (backup ${lastBackup.id} in store ${lastBackup.store})
+    </span>`;
+  const items = [
+    ['Last complete backup', last ?? 'None'],
+    [`Lost with this ${singleMachine ? 'machine' : 'cluster'}`, capitalize(atRisk)],
+    ['To back up, run', html`<code>${operatorAction}</code>`],
+  ];
+  return html`<${Card} title="Backups"><${Properties} items=${items} /><//>`;
+}
 
 function phase({ complete, remainingReplicas, placementGroups, etaSeconds }) {
   if (complete) return 'Complete. The node can be removed.';
