@@ -12,6 +12,7 @@ import io.skerry.metadata.state.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Scans a consistent view of each metadata group and produces the parts of a backup: the header,
@@ -33,7 +34,7 @@ public final class BackupScan implements AutoCloseable {
 
   private final BackupHeader header;
   private final BackupCipher cipher;
-  private final List<Source> sources;
+  private List<Source> sources;
   private int sourceIndex;
   private int tableIndex;
   private Optional<RowKey<Row>> lastKey = Optional.empty();
@@ -53,6 +54,22 @@ public final class BackupScan implements AutoCloseable {
 
   public BackupHeader header() {
     return header;
+  }
+
+  List<Source> sources() {
+    return sources;
+  }
+
+  /// Puts the root group first, so that a restore needs to download the backup only once, and
+  /// replaces the view of each data group. Must be called before the first part is read.
+  ///
+  /// @param replacement returns a view that closes the one it replaces
+  void arrangeForStore(Function<Source, View> replacement) {
+    List<Source> arranged = new ArrayList<>(List.of(sources.getLast()));
+    for (Source group : sources.subList(0, sources.size() - 1)) {
+      arranged.add(new Source(group.identity(), replacement.apply(group)));
+    }
+    sources = arranged;
   }
 
   /// Returns the next part.

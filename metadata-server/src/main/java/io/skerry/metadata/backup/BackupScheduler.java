@@ -1,11 +1,13 @@
 package io.skerry.metadata.backup;
 
 import io.skerry.metadata.command.backup.BeginBackup;
+import io.skerry.metadata.command.backup.BeginStoreBackup;
 import io.skerry.metadata.command.backup.CompleteScheduledBackup;
 import io.skerry.metadata.command.backup.ReleaseAbandonedBackups;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.health.HealthProblem;
@@ -29,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes scheduled backups on the root group leader, and prunes the backup directory on every
-/// server (ADR 0042). Any thread may call [#problem]; the other methods block, and each must not
-/// run concurrently with itself.
+/// server (ADR 0042). A backup to an external store is only started here; see [StoreBackupRunner].
+/// Any thread may call [#problem]; the other methods block, and each must not run concurrently with
+/// itself.
 public final class BackupScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
   private static final long MIN_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -53,14 +56,18 @@ public final class BackupScheduler {
 
   private record Failure(String reason, long atNanos, long retryNanos) {}
 
-  private record State(long intervalMillis, List<Backup> backups, long lastId) {
+  private record State(long intervalMillis, int store, List<Backup> backups, long lastId) {
     /// A backup that a wrong clock dated in the future does not suspend the schedule.
     boolean isDue(long nowMillis) {
       return intervalMillis > 0
           && backups.reversed().stream()
-              .filter(Backup::isScheduled)
+              .filter(it -> it.store() == store)
+              .filter(it -> store == 0 ? it.isScheduled() : it.isStartedBySchedule())
               .limit(1)
-              .noneMatch(it -> Math.abs(nowMillis - it.createdAtMillis()) < intervalMillis);
+              .noneMatch(
+                  it ->
+                      it.isUnfinishedInStore()
+                          || Math.abs(nowMillis - it.createdAtMillis()) < intervalMillis);
     }
   }
 
@@ -83,7 +90,8 @@ public final class BackupScheduler {
         && state().backups().stream().anyMatch(ReleaseAbandonedBackups::appliesTo)) {
       ServiceCommands.submit(root, new ReleaseAbandonedBackups());
     }
-    if (!root.isLeader() || !state().isDue(clock.millis())) {
+    State state = state();
+    if (!root.isLeader() || !state.isDue(clock.millis())) {
       failure = Optional.empty();
       return;
     }
@@ -92,7 +100,13 @@ public final class BackupScheduler {
     }
     runningSinceNanos = OptionalLong.of(System.nanoTime());
     try {
-      backUp();
+      if (state.store() == 0) {
+        backUp();
+      } else if (!isRestorePending()) {
+        ServiceCommands.submit(
+            root,
+            new BeginStoreBackup(clock.millis(), Caller.SERVICE, state.store(), Backup.NEVER));
+      }
       failure = Optional.empty();
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
       long delay =
@@ -102,6 +116,12 @@ public final class BackupScheduler {
     } finally {
       runningSinceNanos = OptionalLong.empty();
     }
+  }
+
+  /// Until a restore is finalized, the stores belong to the original cluster.
+  private boolean isRestorePending() {
+    return root.readApplied(view -> view.clusterIdentity().orphanPolicy())
+        == ClusterIdentity.OrphanPolicy.RETAIN;
   }
 
   private void backUp()
@@ -137,6 +157,9 @@ public final class BackupScheduler {
 
   /// Reports that the last attempt failed or that the current one is stalled.
   public Optional<HealthProblem> problem() {
+    if (failure.isPresent() && state().store() != 0) {
+      return failure.map(it -> storeProblem("could not start: " + it.reason()));
+    }
     boolean stalled =
         runningSinceNanos.stream().anyMatch(it -> System.nanoTime() - it > MAX_DURATION.toNanos());
     Optional<String> symptom =
@@ -155,16 +178,26 @@ public final class BackupScheduler {
                     + " has free space, and that every metadata group has a quorum"));
   }
 
+  static HealthProblem storeProblem(String symptom) {
+    return new HealthProblem(
+        ProblemCode.SCHEDULED_BACKUP_FAILING,
+        Subject.of(Subject.Kind.SCHEDULED_BACKUPS),
+        "the scheduled backup " + symptom,
+        "the backup is retried; earlier backups are kept",
+        "resolve the cause; see: skerry backup list, skerry store list");
+  }
+
   private State state() {
     return root.readApplied(
         view ->
             new State(
                 TimeUnit.SECONDS.toMillis(view.counter(Counter.Kind.BACKUP_INTERVAL, 0)),
+                (int) view.counter(Counter.Kind.BACKUP_STORE, 0),
                 view.scanAll(Backup.all()),
                 view.counter(Counter.Kind.BACKUP, 0)));
   }
 
-  private static String reason(Exception e) {
+  static String reason(Exception e) {
     return switch (e) {
       case NoSuchFileException _ -> "no such directory";
       case FileAlreadyExistsException _ -> "a file exists at " + e.getMessage();

@@ -1,6 +1,5 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -37,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Builds the cluster health report on the root group leader. Each problem states what is wrong,
@@ -51,7 +51,7 @@ public final class HealthCheck {
   private final LocalGroups groups;
   private final RootGroupCache rootCache;
   private final HeartbeatTracker heartbeats;
-  private final BackupScheduler backups;
+  private final Supplier<Optional<HealthProblem>> backupProblem;
   private final InstantSource clock;
   private final AsyncSiteReport asyncSites;
   private final MovementTracker progress = new MovementTracker(System::nanoTime);
@@ -60,12 +60,12 @@ public final class HealthCheck {
       LocalGroups groups,
       RootGroupCache rootCache,
       HeartbeatTracker heartbeats,
-      BackupScheduler backups,
+      Supplier<Optional<HealthProblem>> backupProblem,
       InstantSource clock) {
     this.groups = groups;
     this.rootCache = rootCache;
     this.heartbeats = heartbeats;
-    this.backups = backups;
+    this.backupProblem = backupProblem;
     this.clock = clock;
     this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
@@ -209,7 +209,7 @@ public final class HealthCheck {
   /// Returns a description of the data that backups retain, if any.
   private Optional<HealthNotice> addBackupProblems(
       RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
-    backups.problem().ifPresent(problems::add);
+    backupProblem.get().ifPresent(problems::add);
     BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
     Optional<HealthNotice> retention = BackupReport.describeRetention(snapshot, groups.data());
     retention

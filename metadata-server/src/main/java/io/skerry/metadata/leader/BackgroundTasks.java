@@ -1,6 +1,5 @@
 package io.skerry.metadata.leader;
 
-import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
@@ -36,6 +35,7 @@ import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.store.StoreRegistry;
@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,8 +180,9 @@ public final class BackgroundTasks {
   }
 
   /// Creates the health check and starts sampling repair progress for it.
-  public HealthCheck startHealth(HeartbeatTracker heartbeats, BackupScheduler backups) {
-    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, backups, clock);
+  public HealthCheck startHealth(
+      HeartbeatTracker heartbeats, Supplier<Optional<HealthProblem>> backupProblem) {
+    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, backupProblem, clock);
     runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
     return health;
   }

@@ -18,6 +18,8 @@ import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.metadata.backup.BackupDirectory;
 import io.skerry.metadata.backup.BackupScheduler;
+import io.skerry.metadata.backup.StoreBackupRunner;
+import io.skerry.metadata.backup.UploadObstacles;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
@@ -91,6 +93,7 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.StoreResources;
 import io.skerry.proto.health.DataProtection;
+import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
@@ -223,14 +226,16 @@ public final class MetadataServer implements AutoCloseable {
     Mutations mutations = new Mutations(calls, leases, clock);
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
-    HealthCheck health = tasks.startHealth(state.heartbeats(), startBackups(groups, keys));
+    Backups backups = startBackups(state, keys);
+    HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem);
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared =
         new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline, stores);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
-    register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
+    register(services)
+        .open(handlers(shared, clusterView, leader(clusterView, state, fatal), backups));
     startJoinPort(ports, shared, servers);
     new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
     var metrics =
@@ -315,7 +320,8 @@ public final class MetadataServer implements AutoCloseable {
   private List<ServerServiceDefinition> handlers(
       HandlerDependencies shared,
       ClusterHandlers.ClusterStatus clusterView,
-      MembershipHandlers.LeaderContext leader) {
+      MembershipHandlers.LeaderContext leader,
+      Backups backups) {
 
     return List.of(
         new NamespaceHandlers(shared).bindService(),
@@ -333,7 +339,7 @@ public final class MetadataServer implements AutoCloseable {
         new AccessTokenHandlers(shared, clusterView.servers()).bindService(),
         new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),
-        register(new BackupHandlers(shared)).bindService(),
+        register(new BackupHandlers(shared, backups.toStores())).bindService(),
         new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
         new MembershipHandlers(shared, leader).bindService());
@@ -472,16 +478,25 @@ public final class MetadataServer implements AutoCloseable {
     return tasks;
   }
 
+  private record Backups(BackupScheduler scheduler, StoreBackupRunner toStores) {
+    Optional<HealthProblem> problem() {
+      return scheduler.problem().or(toStores::scheduleProblem);
+    }
+  }
+
   /// Uses its own threads, so that a hung backup volume cannot delay other tasks.
-  private BackupScheduler startBackups(LocalGroups groups, KeyRing keys) {
+  private Backups startBackups(ClusterState state, KeyRing keys) {
+    LocalGroups groups = state.groups();
+    BackupScheduler.Source source = BackupSource.scheduled(groups, keys);
     var directory = BackupDirectory.of(config, keys.masterKeys());
-    var scheduler =
-        new BackupScheduler(
-            config.node(), groups.root(), directory, BackupSource.scheduled(groups, keys), clock);
-    PeriodicTaskRunner runner = register(new PeriodicTaskRunner(2));
+    var scheduler = new BackupScheduler(config.node(), groups.root(), directory, source, clock);
+    var obstacles = new UploadObstacles(state.rootCache(), state.heartbeats());
+    var toStores = new StoreBackupRunner(groups, stores, source, obstacles, clock);
+    PeriodicTaskRunner runner = register(new PeriodicTaskRunner(3));
     runner.every(Duration.ofSeconds(1), "scheduled backups", scheduler::step);
     runner.every(Duration.ofSeconds(1), "backup pruning", scheduler::prune);
-    return scheduler;
+    runner.every(Duration.ofSeconds(1), "backups to stores", toStores::step);
+    return new Backups(scheduler, toStores);
   }
 
   private RebalancePlanner.Rule rebalanceRule() {

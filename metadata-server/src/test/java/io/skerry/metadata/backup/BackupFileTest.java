@@ -10,8 +10,6 @@ import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.codec.SampleRows;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.DerivedRow;
 import io.skerry.metadata.model.file.ExtendedAttribute;
@@ -19,7 +17,6 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
-import io.skerry.metadata.state.View;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import io.skerry.transport.security.KeyStoreText;
@@ -51,28 +48,7 @@ class BackupFileTest {
 
   @TempDir Path directory;
 
-  /// A view of an in-memory store that remains usable after it is closed.
-  private record MemoryView(MemoryStore rows) implements View {
-    @Override
-    public long index() {
-      return rows.appliedIndex();
-    }
-
-    @Override
-    public <R extends Row> Optional<R> get(RowKey<R> rowKey) {
-      return rows.get(rowKey);
-    }
-
-    @Override
-    public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
-      return rows.scan(range, limit);
-    }
-
-    @Override
-    public void close() {}
-  }
-
-  private static KeyStore newKeyStore() {
+  static KeyStore newKeyStore() {
     byte[] key = KeyWrap.newKey(new SecureRandom());
     return new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(key))));
   }

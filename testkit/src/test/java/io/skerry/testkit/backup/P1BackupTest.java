@@ -101,7 +101,7 @@ class P1BackupTest {
   /// Takes a backup under write load and returns the number of files acknowledged before it
   /// started.
   private static int backUpUnderLoad(CliRun cli, Skerry admin, Path backup) throws IOException {
-    List<String> create = List.of("backup", "create", "--json", "--keep", "2d", backup.toString());
+    List<String> create = List.of("backup", "create", "--json", "--ttl", "2d", backup.toString());
     int before;
     try (Writers writer = Writers.start(admin.files(), CONCURRENT_DIRECTORY, 1, WRITE_INTERVAL)) {
       writer.awaitMore();

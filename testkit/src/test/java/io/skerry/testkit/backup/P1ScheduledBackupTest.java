@@ -69,7 +69,8 @@ class P1ScheduledBackupTest {
     assertEquals("scheduled backups: off", cli.succeed("backup", "schedule"));
     assertEquals(1, cli.run(List.of("backup", "schedule", "--keep", "0")).exitCode());
     assertEquals(
-        "scheduled backups: every 1d, keeping 1", cli.succeed("backup", "schedule", "--keep", "1"));
+        "scheduled backups: every 1d, keeping 1, metadata only",
+        cli.succeed("backup", "schedule", "--keep", "1"));
     await().atMost(TIMEOUT).until(() -> isFailing(admin));
     Files.createDirectory(volume);
 

@@ -32,6 +32,13 @@ public record BeginBackup(long nowMillis, Caller caller, long untilMillis)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
+    long id = nextId(state);
+    state.put(new Backup(id, nowMillis, untilMillis, caller.principal(), false));
+    MapVersions.bump(state);
+    return Outcome.done(id);
+  }
+
+  static long nextId(Overlay state) throws RejectedException {
     if (state.scan(Backup.all(), MAX_BACKUPS).size() == MAX_BACKUPS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
@@ -40,9 +47,6 @@ public record BeginBackup(long nowMillis, Caller caller, long untilMillis)
               + " retained backups has been reached; release some: skerry backup list, skerry"
               + " backup release ID");
     }
-    long id = state.next(Counter.Kind.BACKUP, 0);
-    state.put(new Backup(id, nowMillis, untilMillis, caller.principal(), false));
-    MapVersions.bump(state);
-    return Outcome.done(id);
+    return state.next(Counter.Kind.BACKUP, 0);
   }
 }

@@ -16,7 +16,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Marks a backup as complete and retains its chunks until `untilMillis`.
+/// Marks a metadata backup as complete and retains its chunks until `untilMillis`.
 public record CompleteBackup(Caller caller, long id, long untilMillis) implements ClientCommand {
   @Override
   public CommandProperties properties() {
@@ -29,13 +29,18 @@ public record CompleteBackup(Caller caller, long id, long untilMillis) implement
     Backup backup =
         state
             .get(Backup.key(id))
+            .filter(it -> it.store() == 0)
             .orElseThrow(
                 () ->
                     notFound(
                         "Backup " + id + " was released before it completed; create a new backup"));
+    complete(state, backup, untilMillis);
+    return Outcome.done(id);
+  }
+
+  static void complete(Overlay state, Backup backup, long untilMillis) {
     state.put(backup.completed(untilMillis));
     state.put(new Counter(Counter.Kind.LAST_BACKUP, 0, backup.createdAtMillis()));
     MapVersions.bump(state);
-    return Outcome.done(id);
   }
 }

@@ -8,7 +8,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Completes a scheduled backup and, in the same change, releases those that it supersedes.
+/// Completes a scheduled metadata backup and, in the same change, releases those that it
+/// supersedes.
 ///
 /// @param location `SERVER:PATH` of the verified, durable file
 public record CompleteScheduledBackup(long id, long untilMillis, String location)
@@ -16,14 +17,21 @@ public record CompleteScheduledBackup(long id, long untilMillis, String location
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Outcome outcome = new CompleteBackup(Caller.SERVICE, id, untilMillis).execute(state);
-    state.put(state.get(Backup.key(id)).orElseThrow().withLocation(location));
+    Backup backup = state.get(Backup.key(id)).orElseThrow().withLocation(location);
+    state.put(backup);
+    releaseSuperseded(state, backup);
+    return outcome;
+  }
+
+  /// A backup without file data never supersedes one with file data.
+  static void releaseSuperseded(Overlay state, Backup newest) {
     long keep = state.counter(Counter.Kind.BACKUP_KEEP, 0);
     if (keep > 0) { // the schedule may have been removed during the backup
       state.scanAll(Backup.all()).reversed().stream()
           .filter(Backup::isScheduled)
+          .filter(it -> newest.store() != 0 || it.store() == 0)
           .skip(keep)
           .forEach(old -> state.delete(old.key()));
     }
-    return outcome;
   }
 }

@@ -3,14 +3,13 @@ package io.skerry.metadata.command.backup;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
-import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 
-/// Releases the scheduled backups that a failure or a leader change left incomplete.
+/// Releases the scheduled metadata backups that a failure or a leader change left incomplete.
 public record ReleaseAbandonedBackups() implements Command {
   public static boolean appliesTo(Backup backup) {
-    return !backup.complete() && backup.createdBy().equals(Caller.SERVICE.principal());
+    return backup.store() == 0 && !backup.complete() && backup.isStartedBySchedule();
   }
 
   @Override

@@ -8,6 +8,9 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.rules.cluster.BackupSites;
+import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -15,8 +18,11 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.time.Duration;
 
-/// Sets the backup schedule, or removes it if both values are 0. Releases no backup.
-public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep)
+/// Sets the backup schedule, or removes it if all values are 0. Releases no complete backup, but
+/// cancels a scheduled backup to a store that the schedule no longer names.
+///
+/// @param store ID of an external store; 0 for backups that contain only metadata
+public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep, int store)
     implements ClientCommand {
   /// Leaves part of the limit for manual backups.
   private static final int MAX_KEEP = BeginBackup.MAX_BACKUPS - 10;
@@ -31,7 +37,7 @@ public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (intervalSeconds != 0 || keep != 0) {
+    if (intervalSeconds != 0 || keep != 0 || store != 0) {
       if (intervalSeconds < 1 || intervalSeconds > MAX_INTERVAL.toSeconds()) {
         throw invalid(
             "The backup interval must be positive and at most " + MAX_INTERVAL.toDays() + " days");
@@ -40,6 +46,16 @@ public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep)
         throw invalid("The number of backups to keep must be between 1 and " + MAX_KEEP);
       }
     }
+    if (store != 0) {
+      BackupSites.requireAllPermit(state, store);
+    }
+    for (Backup backup : state.scanAll(Backup.all())) {
+      if (backup.isUnfinishedInStore() && backup.isStartedBySchedule() && backup.store() != store) {
+        state.delete(backup.key());
+        MapVersions.bump(state);
+      }
+    }
+    state.put(new Counter(Counter.Kind.BACKUP_STORE, 0, store));
     state.put(new Counter(Counter.Kind.BACKUP_INTERVAL, 0, intervalSeconds));
     state.put(new Counter(Counter.Kind.BACKUP_KEEP, 0, keep));
     return Outcome.done();

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
+import io.skerry.metadata.rules.cluster.BackupSites;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
@@ -72,6 +73,7 @@ final class SettingsChange {
       requireEncodable(updated.policy(), scheme.get());
     }
     SiteRules.requireCompatiblePolicy(state, updated.policy());
+    BackupSites.requireCompatible(state, updated);
     state.put(updated);
   }
 

@@ -63,7 +63,7 @@ public final class BackupExpiry {
       return;
     }
     for (Backup backup : rootCache.current().backups()) {
-      if (backup.expiresAtMillis() <= now.get().toEpochMilli()) {
+      if (!backup.isUnfinishedInStore() && backup.expiresAtMillis() <= now.get().toEpochMilli()) {
         ServiceCommands.submit(replica, new ReleaseBackup(Caller.SERVICE, backup.id()));
         LOG.atInfo().addKeyValue("backup", backup.id()).log("backup expired");
       }

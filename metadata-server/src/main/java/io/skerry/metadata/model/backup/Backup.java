@@ -12,7 +12,8 @@ import io.skerry.metadata.model.Table;
 ///
 /// @param id increases with each backup
 /// @param createdBy the principal that took the backup
-/// @param location `SERVER:PATH` of the file of a complete scheduled backup; otherwise empty
+/// @param location `SERVER:PATH` of the file of a complete scheduled backup, or the incarnation
+///   that wrote a backup to an external store; otherwise empty
 /// @param store ID of the external store that holds its metadata and file data; 0 if it contains
 ///   only metadata
 public record Backup(
@@ -24,6 +25,13 @@ public record Backup(
     String location,
     int store)
     implements Row {
+
+  /// The expiry time of a backup that is kept until it is released or superseded.
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /// The principal that takes scheduled backups.
+  public static final String SCHEDULER = "metadata/service";
+
   /// The numbers are persisted.
   public enum Phase {
     /// Workers are copying the existing chunks to the store. No chunk is retained yet.
@@ -94,7 +102,16 @@ public record Backup(
 
   /// Returns whether this is a complete backup that the schedule's retention applies to.
   public boolean isScheduled() {
-    return !location.isEmpty();
+    return store == 0 ? !location.isEmpty() : complete() && isStartedBySchedule();
+  }
+
+  public boolean isStartedBySchedule() {
+    return createdBy.equals(SCHEDULER);
+  }
+
+  /// Returns whether the root group leader still has to write this backup to an external store.
+  public boolean isUnfinishedInStore() {
+    return store != 0 && !complete();
   }
 
   @Override

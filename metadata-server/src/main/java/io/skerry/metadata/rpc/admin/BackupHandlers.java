@@ -3,12 +3,15 @@ package io.skerry.metadata.rpc.admin;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.backup.BackupRetention;
+import io.skerry.metadata.backup.StoreBackupRunner;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.backup.BeginBackup;
+import io.skerry.metadata.command.backup.BeginStoreBackup;
 import io.skerry.metadata.command.backup.CompleteBackup;
 import io.skerry.metadata.command.backup.FinalizeRestore;
 import io.skerry.metadata.command.backup.ReleaseBackup;
 import io.skerry.metadata.command.backup.SetBackupSchedule;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.BackupReport;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
@@ -32,6 +35,7 @@ import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupScheduleInfo;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
+import io.skerry.proto.rpc.BeginStoreBackupRequest;
 import io.skerry.proto.rpc.CheckDataRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
@@ -56,22 +60,26 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// gRPC handlers for metadata backups and fsck. Operators may only list.
+/// gRPC handlers for backups and fsck. Operators may only list.
 public final class BackupHandlers implements BindableService, AutoCloseable {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
   private final StoreRegistry stores;
+  private final StoreBackupRunner storeBackups;
+  private final VerificationCalls verification;
   private final ServerCursors<ReadBackupReply> backupCursors = new ServerCursors<>();
   private final ServerCursors<CheckReply> fsckCursors = new ServerCursors<>();
 
-  public BackupHandlers(HandlerDependencies shared) {
+  public BackupHandlers(HandlerDependencies shared, StoreBackupRunner storeBackups) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
     this.stores = shared.stores();
+    this.storeBackups = storeBackups;
+    this.verification = new VerificationCalls(shared);
   }
 
   @Override
@@ -79,6 +87,9 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     return new ServiceBuilder(BackupServiceGrpc.getServiceDescriptor())
         .unary(BackupServiceGrpc.getBeginMethod(), "BeginBackup", this::begin)
         .unary(BackupServiceGrpc.getCompleteMethod(), "CompleteBackup", this::complete)
+        .unary(BackupServiceGrpc.getBeginInStoreMethod(), "BeginStoreBackup", this::beginInStore)
+        .unary(BackupServiceGrpc.getVerifyMethod(), "VerifyBackup", verification::verify)
+        .unary(BackupServiceGrpc.getRepairPacksMethod(), verification::repair)
         .unary(BackupServiceGrpc.getReleaseMethod(), "ReleaseBackup", this::release)
         .unary(BackupServiceGrpc.getSetScheduleMethod(), "SetBackupSchedule", this::setSchedule)
         .unary(BackupServiceGrpc.getFinalizeRestoreMethod(), this::finalizeRestore)
@@ -98,14 +109,41 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
             caller -> new BeginBackup(mutations.nowMillis(), caller, expiresAtMillis)));
   }
 
-  private BackupReply complete(CompleteBackupRequest request) {
-    Duration retention =
-        RequestMapper.seconds(request.getRetentionSeconds(), BackupRetention.COMPLETE);
+  private BackupReply beginInStore(BeginStoreBackupRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    int store = storeId(request.getStore());
+    int seconds = request.getRetentionSeconds();
+    long expiresAtMillis = seconds == 0 ? Backup.NEVER : expiry(seconds);
+    return backup(
+        submitAudited(
+            "BeginStoreBackup " + request.getStore(),
+            request.getId(),
+            caller -> new BeginStoreBackup(mutations.nowMillis(), caller, store, expiresAtMillis)));
+  }
+
+  private int storeId(String name) {
+    var _ = resolver.requireAdmin();
+    return resolver
+        .find(rows -> rows.stores().stream().filter(it -> it.name().equals(name)).findFirst())
+        .orElseThrow(
+            () ->
+                RpcException.notFound(
+                    "No store is named %s; see skerry store list and skerry store add"
+                        .formatted(RequestMapper.sanitize(name))))
+        .id();
+  }
+
+  private long expiry(int retentionSeconds) {
+    Duration retention = RequestMapper.seconds(retentionSeconds, BackupRetention.COMPLETE);
     if (retention.compareTo(BackupRetention.MAX) > 0) {
       throw RpcException.invalid(
           "a backup can be retained for at most " + BackupRetention.MAX.toDays() + " days");
     }
-    long expiresAtMillis = mutations.nowMillis() + retention.toMillis();
+    return mutations.nowMillis() + retention.toMillis();
+  }
+
+  private BackupReply complete(CompleteBackupRequest request) {
+    long expiresAtMillis = expiry(request.getRetentionSeconds());
     return backup(
         submitAudited(
             "CompleteBackup " + request.getBackup(),
@@ -123,13 +161,20 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   }
 
   private SetBackupScheduleReply setSchedule(SetBackupScheduleRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    String name = request.getSchedule().getStore();
+    int store = name.isEmpty() ? 0 : storeId(name);
     long seconds = request.getSchedule().getIntervalSeconds();
     int keep = request.getSchedule().getKeep();
     var _ =
         submitAudited(
-            "SetBackupSchedule every=" + seconds + "s keep=" + keep,
+            "SetBackupSchedule every="
+                + seconds
+                + "s keep="
+                + keep
+                + (store == 0 ? "" : " store=" + name),
             request.getId(),
-            caller -> new SetBackupSchedule(caller, seconds, keep));
+            caller -> new SetBackupSchedule(caller, seconds, keep, store));
     return SetBackupScheduleReply.getDefaultInstance();
   }
 
@@ -178,7 +223,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         calls
             .readApplied(resolver.root(), view -> view.get(Backup.key(id)))
             .orElseThrow(() -> RpcException.stale("the backup was released concurrently"));
-    return BackupReply.newBuilder().setBackup(toProto(row)).build();
+    return BackupReply.newBuilder().setBackup(withProgress(row)).build();
   }
 
   private ListBackupsReply list() {
@@ -187,7 +232,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
     calls
         .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
-        .forEach(row -> reply.addBackups(toProto(row)));
+        .forEach(row -> reply.addBackups(withProgress(row)));
     BackupScheduleInfo schedule =
         calls.readApplied(
             root,
@@ -195,6 +240,9 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
                 BackupScheduleInfo.newBuilder()
                     .setIntervalSeconds(view.counter(Counter.Kind.BACKUP_INTERVAL, 0))
                     .setKeep((int) view.counter(Counter.Kind.BACKUP_KEEP, 0))
+                    .setStore(
+                        storeName(
+                            resolver.snapshot(), (int) view.counter(Counter.Kind.BACKUP_STORE, 0)))
                     .build());
     return reply
         .setSchedule(schedule)
@@ -202,14 +250,30 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         .build();
   }
 
-  static BackupInfo toProto(Backup row) {
+  private BackupInfo withProgress(Backup row) {
+    BackupInfo.Builder info = toProto(row, resolver.snapshot()).toBuilder();
+    if (row.isUnfinishedInStore()) {
+      info.setRemainingBytes(StoreBackupRunner.backlog(resolver.groups(), row.store()).bytes());
+      storeBackups.problem(row).ifPresent(info::setProblem);
+    }
+    return info.build();
+  }
+
+  private static String storeName(RootGroupSnapshot root, int id) {
+    return root.store(id).map(ExternalStore::name).orElse("");
+  }
+
+  static BackupInfo toProto(Backup row, RootGroupSnapshot root) {
+    boolean expires = row.expiresAtMillis() != Backup.NEVER && !row.isScheduled();
     return BackupInfo.newBuilder()
         .setId(row.id())
         .setCreatedAtMillis(row.createdAtMillis())
-        .setExpiresAtMillis(row.expiresAtMillis())
+        .setExpiresAtMillis(expires ? row.expiresAtMillis() : 0)
         .setCreatedBy(row.createdBy())
         .setComplete(row.complete())
-        .setLocation(row.location())
+        .setLocation(row.store() == 0 ? row.location() : "")
+        .setStore(storeName(root, row.store()))
+        .setScheduled(row.isStartedBySchedule())
         .build();
   }
 
@@ -224,7 +288,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
             .find(
                 rows ->
                     rows.backups().stream()
-                        .filter(row -> row.id() == request.getBackup())
+                        .filter(row -> row.id() == request.getBackup() && row.store() == 0)
                         .findFirst())
             .orElseThrow(() -> RpcException.notFound("no such backup: " + request.getBackup()));
     if (backup.complete()) {
@@ -284,5 +348,6 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   public void close() {
     backupCursors.close();
     fsckCursors.close();
+    verification.close();
   }
 }

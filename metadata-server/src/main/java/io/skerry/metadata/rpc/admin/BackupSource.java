@@ -30,7 +30,8 @@ public record BackupSource(BackupScan scan) implements ServerCursors.Source<Read
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /// Returns the source of scheduled backups, which waits for the data groups as a client would.
+  /// Returns the source of the backups that the server writes, which waits for the data groups as a
+  /// client would.
   public static BackupScheduler.Source scheduled(LocalGroups groups, KeyRing keys) {
     return backup -> {
       long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
@@ -125,7 +126,7 @@ public record BackupSource(BackupScan scan) implements ServerCursors.Source<Read
   private static boolean isPinned(View view, long backup) {
     return view.get(BackupPins.singletonKey()).stream()
         .flatMap(row -> row.pins().stream())
-        .anyMatch(pin -> pin.backup() == backup);
+        .anyMatch(pin -> pin.backup() == backup && pin.retainsChunks());
   }
 
   @Override

@@ -101,7 +101,7 @@ public final class KeyHandlers implements BindableService {
             });
     EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
     RootGroupSnapshot rows = resolver.snapshot();
-    rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row)));
+    rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row, rows)));
     rows.peersIncludingRemoved().stream()
         .filter(Peer::isMember)
         .forEach(peer -> reply.addServers(peer.name()));

@@ -127,8 +127,8 @@ class BackupRetentionTest {
 
   @Test
   void scheduleReleasesOnlyItsOwnSupersededAndAbandonedBackups() {
-    fixture.assertRejected(ErrorCode.NOT_PERMITTED, new SetBackupSchedule(ALICE, 60, 2));
-    fixture.runOk(new SetBackupSchedule(ADMIN, 60, 2));
+    fixture.assertRejected(ErrorCode.NOT_PERMITTED, new SetBackupSchedule(ALICE, 60, 2, 0));
+    fixture.runOk(new SetBackupSchedule(ADMIN, 60, 2, 0));
     fixture.runOk(new BeginBackup(1, ADMIN, 5));
     for (long id = 2; id <= 4; id++) {
       fixture.runOk(new BeginBackup(1, Caller.SERVICE, 5));
@@ -138,7 +138,7 @@ class BackupRetentionTest {
     fixture.runOk(new ReleaseAbandonedBackups());
     fixture.assertRejected(ErrorCode.NOT_FOUND, new CompleteScheduledBackup(5, 70, "m1:/file"));
     fixture.runOk(new BeginBackup(1, Caller.SERVICE, 5));
-    fixture.runOk(new SetBackupSchedule(ADMIN, 0, 0));
+    fixture.runOk(new SetBackupSchedule(ADMIN, 0, 0, 0));
     fixture.runOk(new CompleteScheduledBackup(6, 70, "m1:/file"));
 
     assertEquals(

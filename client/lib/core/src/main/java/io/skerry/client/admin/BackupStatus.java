@@ -3,19 +3,27 @@ package io.skerry.client.admin;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A metadata backup for which storage nodes retain deleted data.
+/// A backup for which the cluster retains data.
 ///
 /// @param id the backup ID
-/// @param created creation time
-/// @param expires end of the retention period
+/// @param created when it was requested; it contains everything committed before then
+/// @param expires end of the retention period; empty if it is kept until released or superseded
 /// @param createdBy the user that created it
 /// @param complete whether it was written completely
-/// @param location `SERVER:PATH` of a scheduled backup, which is released when newer ones supersede
-///   it; empty for other backups
+/// @param scheduled whether the schedule took it, and releases it when newer ones supersede it
+/// @param location `SERVER:PATH` of a scheduled metadata backup; empty for other backups
+/// @param store the external store that holds its metadata and file data; empty if it contains only
+///   metadata
+/// @param remainingBytes for an unfinished backup, the file data that its store lacks; otherwise 0
+/// @param problem why an unfinished backup to a store is making no progress
 public record BackupStatus(
     long id,
     Instant created,
-    Instant expires,
+    Optional<Instant> expires,
     String createdBy,
     boolean complete,
-    Optional<String> location) {}
+    boolean scheduled,
+    Optional<String> location,
+    Optional<String> store,
+    long remainingBytes,
+    Optional<String> problem) {}

@@ -7,12 +7,42 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Metadata backups. File data stays on the storage nodes; a backup contains its locations and its
-/// keys, wrapped by the master key. Queries require the operator or admin role, and everything else
-/// the admin role. Thread-safe.
+/// Backups. A backup in an external store contains metadata and file data. A backup file contains
+/// only metadata, and depends on the storage nodes. Both need the master key to be restored.
+/// Queries require the operator or admin role, and everything else the admin role. Thread-safe.
 public interface Backups {
-  /// Writes an online backup with a consistent snapshot of each metadata group. The file is
+  /// Starts a backup of all metadata and file data, including snapshots and versions. Only data
+  /// that the store lacks is uploaded. The cluster continues the backup, through restarts and
+  /// outages, until it is complete or released. If another manual backup to this store is still
+  /// uploading, that one is returned, and includes everything committed before this call.
+  ///
+  /// @param retention how long to keep it once complete, at most ten years; zero until released
+  /// @throws SkerryException NOT_FOUND if there is no such store; NOT_PERMITTED if a namespace's
+  ///   sites exclude the store, or a restore is not finalized
+  /// @throws IllegalArgumentException if `retention` is out of range
+  BackupStatus begin(String store, Duration retention) throws SkerryException;
+
+  /// Waits until a backup is complete, or has had a [BackupStatus#problem] for `problemLimit`.
+  ///
+  /// @param onProgress called several times a second
+  /// @return the last status
+  /// @throws SkerryException NOT_FOUND if the backup is released
+  BackupStatus await(long id, Duration problemLimit, Consumer<BackupStatus> onProgress)
+      throws SkerryException;
+
+  /// Has a metadata server read a backup from its store and check its metadata and file data. The
+  /// cluster then repairs damaged file data, if it still has another copy.
+  ///
+  /// @param quick check only that the objects with file data exist and have the right size
+  /// @param onProgress called several times a second
+  /// @throws SkerryException NOT_FOUND if there is no such backup; INVALID_ARGUMENT if it is not a
+  ///   complete backup in a store; UNAVAILABLE if the store cannot be read
+  BackupVerification verify(long id, boolean quick, Consumer<BackupVerification> onProgress)
+      throws SkerryException;
+
+  /// Writes a metadata backup with a consistent snapshot of each metadata group. The file is
   /// encrypted: without the master key, it reveals only its size and the cluster name.
   ///
   /// Storage nodes retain the data that the backup references until it is released or expires.
@@ -53,7 +83,7 @@ public interface Backups {
   long retainedBytes() throws SkerryException;
 
   /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
-  /// longer be restored from it.
+  /// longer be restored from it. A backup in a store is deleted, or cancelled if it is unfinished.
   void release(long id) throws SkerryException;
 
   /// Returns the schedule, or [BackupSchedule#OFF].

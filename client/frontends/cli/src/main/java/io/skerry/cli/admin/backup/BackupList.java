@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /// Lists the backups for which data is retained.
 @Command(
     name = "list",
-    header = "List backups and the amount of deleted data retained for them.",
+    header = "List backups, and show what they do not protect.",
     footer = {"  skerry --as admin backup list", "  skerry --as admin backup list --json"})
 public final class BackupList extends AdminCommand {
 
@@ -31,21 +31,26 @@ public final class BackupList extends AdminCommand {
       terminal().json(new Listing(backups, retainedBytes));
       return;
     }
-    Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE", "FILE");
+    Table table =
+        new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE", "CONTENTS", "LOCATION");
     for (BackupStatus backup : backups) {
       table.row(
           backup.id(),
           backup.created(),
-          backup.location().isPresent() ? "when superseded" : backup.expires(),
+          backup
+              .expires()
+              .map(Object.class::cast)
+              .orElse(backup.scheduled() ? "when superseded" : "never"),
           backup.createdBy(),
-          state(backup),
-          backup.location().orElse("-"));
+          BackupOutput.state(backup),
+          backup.store().isPresent() ? "everything" : "metadata only",
+          backup.store().map(name -> "store " + name).or(backup::location).orElse("-"));
     }
     table.print(terminal());
     printLine("deleted data retained for backups: " + Quantity.formatBytes(retainedBytes));
-  }
-
-  private static String state(BackupStatus backup) {
-    return backup.complete() ? "complete" : "in progress";
+    for (BackupStatus backup : backups) {
+      backup.problem().ifPresent(it -> printLine("backup " + backup.id() + " is waiting: " + it));
+    }
+    BackupOutput.noteProtection(terminal(), cluster);
   }
 }

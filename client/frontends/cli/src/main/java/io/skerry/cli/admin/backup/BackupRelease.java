@@ -9,8 +9,10 @@ import picocli.CommandLine.Parameters;
 /// Stops retaining data for a backup.
 @Command(
     name = "release",
-    header = "Stop retaining deleted data for a backup.",
-    description = "Afterward, the backup can restore only files whose data still exists.",
+    header = "Delete a backup from its store, or stop retaining data for a backup file.",
+    description =
+        "In a store, the data that no other backup needs is deleted; an unfinished backup is"
+            + " cancelled. A backup file can afterward restore only files whose data still exists.",
     footer = {"  skerry --as admin backup release 3"})
 public final class BackupRelease extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "Backup ID, as shown by skerry backup list.")

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.Backups;
+import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,13 +18,18 @@ import picocli.CommandLine.Option;
     name = "schedule",
     header = "Show or change the schedule of automatic backups.",
     description =
-        "The leading metadata server writes each backup to the backupDir of its"
+        "With --store, each backup contains all metadata and file data. Otherwise it contains only"
+            + " metadata, which the leading metadata server writes to the backupDir of its"
             + " configuration. Old backups are deleted only after a newer one is complete.",
     footer = {
-      "  skerry --as admin backup schedule --every 1d --keep 7",
+      "  skerry --as admin backup schedule --store cold",
+      "  skerry --as admin backup schedule --every 6h --keep 28",
       "  skerry --as admin backup schedule --off"
     })
 public final class BackupScheduleCommand extends Subcommand {
+  @Option(names = "--store", paramLabel = "NAME", description = "Store to back up to.")
+  private Optional<String> store = Optional.empty();
+
   @Option(
       names = "--every",
       paramLabel = "DURATION",
@@ -45,9 +51,12 @@ public final class BackupScheduleCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Optional<Duration> interval = every.map(Quantity::parseDuration);
-    boolean change = interval.isPresent() || keep.isPresent();
+    boolean change = interval.isPresent() || keep.isPresent() || store.isPresent();
     if (off && change) {
-      throw CommandException.usage("--off cannot be combined with --every or --keep");
+      throw CommandException.usage("--off cannot be combined with --store, --every or --keep");
+    }
+    if (store.filter(String::isEmpty).isPresent()) {
+      throw CommandException.usage("--store needs a name; see: skerry store list");
     }
     if (interval.filter(it -> it.toMinutes() < 1).isPresent()) {
       throw CommandException.usage("--every must be at least 1m");
@@ -60,14 +69,30 @@ public final class BackupScheduleCommand extends Subcommand {
             backups.setSchedule(BackupSchedule.OFF);
             terminal().note("existing backups retain data until you run: skerry backup release ID");
           } else if (change) {
-            backups.setSchedule(backups.schedule().with(interval, keep));
-            terminal()
-                .note(
-                    "unless backupDir is on other storage, copy the files off the metadata"
-                        + " servers; see: skerry backup list");
+            backups.setSchedule(backups.schedule().with(interval, keep, store));
           }
-          print(backups.schedule());
+          BackupSchedule schedule = backups.schedule();
+          print(schedule);
+          if (!json) {
+            explain(cluster, schedule, change);
+          }
         });
+  }
+
+  private void explain(ClusterAdmin cluster, BackupSchedule schedule, boolean changed)
+      throws IOException {
+    if (changed && schedule.store().isPresent()) {
+      terminal().note("backups run in the background; see: skerry backup list");
+      BackupOutput.noteRestore(terminal(), cluster.stores().get(schedule.store().get()));
+      return;
+    }
+    if (schedule.store().isEmpty() && !schedule.equals(BackupSchedule.OFF)) {
+      terminal()
+          .note(
+              "these backups contain no file data; unless backupDir is on other storage, they are"
+                  + " also lost with their metadata server");
+    }
+    BackupOutput.noteProtection(terminal(), cluster);
   }
 
   private void print(BackupSchedule schedule) {
@@ -76,8 +101,11 @@ public final class BackupScheduleCommand extends Subcommand {
       terminal().json(schedule);
     } else if (enabled) {
       printLine(
-          "scheduled backups: every %s, keeping %d"
-              .formatted(Quantity.formatDuration(schedule.every()), schedule.keep()));
+          "scheduled backups: every %s, keeping %d%s"
+              .formatted(
+                  Quantity.formatDuration(schedule.every()),
+                  schedule.keep(),
+                  schedule.store().map(it -> ", in store " + it).orElse(", metadata only")));
     } else {
       printLine("scheduled backups: off");
     }

@@ -62,7 +62,7 @@ public final class KeyErase extends AdminCommand {
               + backup.id()
               + " created "
               + backup.created()
-              + ", and any copy of that file");
+              + backup.store().map(it -> ", in store " + it).orElse(", and any copy of that file"));
     }
     printLine("  older backup files that the cluster no longer tracks");
     printLine(

@@ -3,16 +3,19 @@ package io.skerry.client.internal.admin;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.BackupStatus;
+import io.skerry.client.admin.BackupVerification;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.FileReplacement;
+import io.skerry.proto.rpc.BackupDamage;
 import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
+import io.skerry.proto.rpc.BeginStoreBackupRequest;
 import io.skerry.proto.rpc.CheckDataRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
@@ -23,7 +26,10 @@ import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
 import io.skerry.proto.rpc.ReadBackupRequest;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
+import io.skerry.proto.rpc.RepairPacksRequest;
 import io.skerry.proto.rpc.SetBackupScheduleRequest;
+import io.skerry.proto.rpc.VerifyBackupReply;
+import io.skerry.proto.rpc.VerifyBackupRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,12 +38,15 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Implements backups and fsck. A backup is downloaded part by part to bound memory on both sides.
 /// The server encrypts the parts, which are opaque to the client.
@@ -50,6 +59,9 @@ final class BackupCalls implements Backups {
   /// Maximum number of findings tracked to suppress duplicates after a restart.
   private static final int MAX_TRACKED_FINDINGS = 100_000;
 
+  /// Maximum number of packs in a repair request.
+  private static final int MAX_PACKS = 1_000;
+
   private final MetadataCalls calls;
   private final SecureRandom random = new SecureRandom();
 
@@ -58,10 +70,112 @@ final class BackupCalls implements Backups {
   }
 
   @Override
-  public BackupStatus create(Path file, Duration retention) throws IOException {
+  public BackupStatus begin(String store, Duration retention) throws SkerryException {
+    var request =
+        BeginStoreBackupRequest.newBuilder()
+            .setStore(store)
+            .setRetentionSeconds(seconds(retention));
+    return status(
+        calls
+            .administer(BackupServiceGrpc.getBeginInStoreMethod(), id -> request.setId(id).build())
+            .getBackup());
+  }
+
+  private static int seconds(Duration retention) {
     if (retention.isNegative() || retention.compareTo(MAX_RETENTION) > 0) {
       throw new IllegalArgumentException("retention must be between 0 and 3650 days: " + retention);
     }
+    return Math.toIntExact(retention.toSeconds());
+  }
+
+  @Override
+  public BackupStatus await(long id, Duration problemLimit, Consumer<BackupStatus> onProgress)
+      throws SkerryException {
+    long progressNanos = System.nanoTime();
+    while (true) {
+      BackupStatus status =
+          list().stream()
+              .filter(it -> it.id() == id)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new SkerryException(
+                          ErrorCode.NOT_FOUND, "", "Backup " + id + " was released"));
+      if (status.problem().isEmpty()) {
+        progressNanos = System.nanoTime();
+      } else if (Duration.ofNanos(System.nanoTime() - progressNanos).compareTo(problemLimit) >= 0) {
+        return status;
+      }
+      if (status.complete()) {
+        return status;
+      }
+      onProgress.accept(status);
+      Polling.pause("the backup");
+    }
+  }
+
+  @Override
+  public BackupVerification verify(long id, boolean quick, Consumer<BackupVerification> onProgress)
+      throws SkerryException {
+    var request =
+        VerifyBackupRequest.newBuilder()
+            .setBackup(id)
+            .setQuick(quick)
+            .setCursorId(random.nextLong());
+    List<BackupDamage> damage = new ArrayList<>();
+    for (long partNumber = 0; ; partNumber++) {
+      VerifyBackupReply reply =
+          calls.queryCluster(
+              BackupServiceGrpc.getVerifyMethod(), request.setPartNumber(partNumber).build());
+      if (!reply.getFailure().isEmpty()) {
+        throw new SkerryException(
+            ErrorCode.UNAVAILABLE, "", "Cannot verify backup " + id + ": " + reply.getFailure());
+      }
+      damage.addAll(reply.getDamageList());
+      BackupVerification result =
+          new BackupVerification(
+              id,
+              reply.getPacks(),
+              reply.getBytes(),
+              damage.stream().map(BackupCalls::damage).toList());
+      if (reply.getLast()) {
+        requestRepairs(damage);
+        return result;
+      }
+      onProgress.accept(result);
+      Polling.pause("the verification");
+    }
+  }
+
+  private static BackupVerification.Damage damage(BackupDamage damage) {
+    return new BackupVerification.Damage(nonEmpty(damage.getNamespace()), damage.getDescription());
+  }
+
+  private void requestRepairs(List<BackupDamage> damage) throws SkerryException {
+    Map<String, List<BackupDamage>> byNamespace =
+        damage.stream()
+            .filter(BackupDamage::hasPack)
+            .collect(Collectors.groupingBy(BackupDamage::getNamespace));
+    for (Map.Entry<String, List<BackupDamage>> namespace : byNamespace.entrySet()) {
+      List<BackupDamage> packs = namespace.getValue();
+      for (int from = 0; from < packs.size(); from += MAX_PACKS) {
+        var request = RepairPacksRequest.newBuilder().setNamespace(namespace.getKey());
+        packs.stream().skip(from).limit(MAX_PACKS).forEach(it -> request.addPacks(it.getPack()));
+        try {
+          calls.administerIdempotent(
+              namespace.getKey(), BackupServiceGrpc.getRepairPacksMethod(), request.build());
+        } catch (SkerryException e) {
+          if (e.errorCode() != ErrorCode.NOT_FOUND) { // the namespace may have been deleted
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  @Override
+  public BackupStatus create(Path file, Duration retention) throws IOException {
+    int retentionSeconds = seconds(retention);
     long backup =
         calls
             .administer(
@@ -75,7 +189,7 @@ final class BackupCalls implements Backups {
       var request =
           CompleteBackupRequest.newBuilder()
               .setBackup(backup)
-              .setRetentionSeconds(Math.toIntExact(retention.toSeconds()));
+              .setRetentionSeconds(retentionSeconds);
       BackupReply reply =
           calls.administer(BackupServiceGrpc.getCompleteMethod(), id -> request.setId(id).build());
       // Replace the previous backup only after the new one's data is retained.
@@ -102,10 +216,18 @@ final class BackupCalls implements Backups {
     return new BackupStatus(
         info.getId(),
         Instant.ofEpochMilli(info.getCreatedAtMillis()),
-        Instant.ofEpochMilli(info.getExpiresAtMillis()),
+        Optional.of(info.getExpiresAtMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
         info.getCreatedBy(),
         info.getComplete(),
-        Optional.of(info.getLocation()).filter(it -> !it.isEmpty()));
+        info.getScheduled(),
+        nonEmpty(info.getLocation()),
+        nonEmpty(info.getStore()),
+        info.getRemainingBytes(),
+        nonEmpty(info.getProblem()));
+  }
+
+  private static Optional<String> nonEmpty(String text) {
+    return Optional.of(text).filter(it -> !it.isEmpty());
   }
 
   private void downloadWithRetry(long backup, FileChannel out, int attempts) throws IOException {
@@ -173,7 +295,9 @@ final class BackupCalls implements Backups {
   public BackupSchedule schedule() throws SkerryException {
     var schedule = listBackups().getSchedule();
     return new BackupSchedule(
-        Duration.ofSeconds(schedule.getIntervalSeconds()), schedule.getKeep());
+        Duration.ofSeconds(schedule.getIntervalSeconds()),
+        schedule.getKeep(),
+        nonEmpty(schedule.getStore()));
   }
 
   @Override
@@ -182,7 +306,8 @@ final class BackupCalls implements Backups {
     request
         .getScheduleBuilder()
         .setIntervalSeconds(schedule.every().toSeconds())
-        .setKeep(schedule.keep());
+        .setKeep(schedule.keep())
+        .setStore(schedule.store().orElse(""));
     calls.administer(BackupServiceGrpc.getSetScheduleMethod(), id -> request.setId(id).build());
   }
 

@@ -1,0 +1,35 @@
+package io.skerry.cli.admin.backup;
+
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.BackupStatus;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.StoreSummary;
+import io.skerry.client.error.SkerryException;
+
+/// Text that several backup commands print.
+final class BackupOutput {
+  private BackupOutput() {}
+
+  static String state(BackupStatus backup) {
+    if (backup.complete()) {
+      return "complete";
+    } else if (backup.remainingBytes() > 0) {
+      return Quantity.formatBytes(backup.remainingBytes()) + " to upload";
+    }
+    return "in progress";
+  }
+
+  /// Prints to standard error what would be lost with the cluster, and what to run.
+  static void noteProtection(Terminal terminal, ClusterAdmin cluster) throws SkerryException {
+    cluster.health().protection().lines().forEach(terminal::note);
+  }
+
+  /// Prints to standard error what a restore from a store requires.
+  static void noteRestore(Terminal terminal, StoreSummary store) {
+    terminal.note("keep a copy of the master key elsewhere; without it, nothing can be restored");
+    terminal.note(
+        "to restore, run: skerry backup restore %s%s --master-key FILE --dir DIR"
+            .formatted(store.url(), store.endpoint().map(it -> " --endpoint " + it).orElse("")));
+  }
+}

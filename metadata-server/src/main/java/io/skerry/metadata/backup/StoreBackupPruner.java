@@ -1,0 +1,106 @@
+package io.skerry.metadata.backup;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.store.ExternalStore;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.store.StoreKeys.BackupKey;
+import io.skerry.store.StoreRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the metadata objects of released backups from the external stores. Runs on the root
+/// group leader. Packs are deleted by their data groups. Not thread-safe.
+final class StoreBackupPruner {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreBackupPruner.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+
+  private final GroupReplica root;
+  private final StoreRegistry stores;
+  private final Map<Integer, Attempt> attempts = new HashMap<>();
+
+  private record Attempt(Retained retained, long term, boolean succeeded, long atNanos) {}
+
+  /// The backups of one store. The components may be stale if they come from the same state.
+  ///
+  /// @param lastId the highest backup ID issued
+  record Retained(ClusterIdentity cluster, List<Backup> backups, long lastId) {
+    static Retained in(StateReader root, int store) {
+      return new Retained(
+          root.clusterIdentity(),
+          root.scanAll(Backup.all()).stream().filter(it -> it.store() == store).toList(),
+          root.counter(Counter.Kind.BACKUP, 0));
+    }
+
+    /// The backups of earlier incarnations are obsolete only once a restore has been finalized.
+    boolean isObsolete(BackupKey key) {
+      boolean ours =
+          key.incarnation() == cluster.incarnation()
+              ? key.id() <= lastId
+              : key.incarnation() < cluster.incarnation()
+                  && cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
+      return ours && backups.stream().map(StoredBackups::keyOf).noneMatch(key::equals);
+    }
+
+    Set<BackupKey> complete() {
+      return backups.stream()
+          .filter(Backup::complete)
+          .map(StoredBackups::keyOf)
+          .collect(Collectors.toSet());
+    }
+  }
+
+  StoreBackupPruner(GroupReplica root, StoreRegistry stores) {
+    this.root = root;
+    this.stores = stores;
+  }
+
+  /// Prunes the stores whose list of backups has changed.
+  void prune() {
+    if (!root.isLeader()) {
+      return;
+    }
+    for (ExternalStore store : root.readApplied(view -> view.scanAll(ExternalStore.all()))) {
+      Retained retained = root.readApplied(view -> Retained.in(view, store.id()));
+      if (!store.removed() && isDue(store, retained)) {
+        boolean succeeded = prune(store, retained);
+        attempts.put(store.id(), new Attempt(retained, root.term(), succeeded, System.nanoTime()));
+      }
+    }
+  }
+
+  private boolean isDue(ExternalStore store, Retained retained) {
+    if (retained.lastId() == 0
+        || retained.cluster().orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN) {
+      return false;
+    }
+    Attempt last = attempts.get(store.id());
+    if (last == null) {
+      return true;
+    }
+    return last.succeeded()
+        ? !last.retained().equals(retained) || last.term() != root.term()
+        : System.nanoTime() - last.atNanos() > RETRY_DELAY.toNanos();
+  }
+
+  private boolean prune(ExternalStore store, Retained retained) {
+    try {
+      new StoredBackups(stores.forWriting(store.id()))
+          .prune(retained::isObsolete, retained.complete());
+      return true;
+    } catch (IOException e) {
+      // The registry logs and reports the failures of a store.
+      LOG.atDebug().setCause(e).addKeyValue("store", store.name()).log("backups were not pruned");
+      return false;
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package io.skerry.metadata.backup;
+
+import io.skerry.metadata.command.backup.CompleteStoreBackup;
+import io.skerry.metadata.command.backup.SetBackupPhase;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.TierIndex;
+import io.skerry.metadata.model.chunk.TierTotal;
+import io.skerry.metadata.query.StoreBacklog;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.store.StoreRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out backups to external stores on the root group leader (ADR 0048).
+///
+/// While a backup is uploading, workers copy the existing chunks to its store. The runner then has
+/// all chunks retained, opens a view of each metadata group, waits for the chunks that were written
+/// in the meantime, and writes the rows. After a failure, the backup returns to uploading and is
+/// retried until it completes or is released.
+///
+/// [#step] blocks and must not run concurrently with itself. Any thread may call the other methods.
+public final class StoreBackupRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreBackupRunner.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /// How long a scan waits for one chunk before the backup returns to uploading.
+  private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final int PAGE_SIZE = 1_000;
+
+  private final LocalGroups groups;
+  private final StoreRegistry stores;
+  private final BackupScheduler.Source source;
+  private final UploadObstacles obstacles;
+  private final InstantSource clock;
+  private final StoreBackupPruner pruner;
+  private final Map<Long, StoreBackupProgress> progress = new ConcurrentHashMap<>();
+
+  public StoreBackupRunner(
+      LocalGroups groups,
+      StoreRegistry stores,
+      BackupScheduler.Source source,
+      UploadObstacles obstacles,
+      InstantSource clock) {
+    this.groups = groups;
+    this.stores = stores;
+    this.source = source;
+    this.obstacles = obstacles;
+    this.clock = clock;
+    this.pruner = new StoreBackupPruner(groups.root(), stores);
+  }
+
+  /// Returns the chunks of all data groups that a store lacks.
+  public static StoreBacklog backlog(LocalGroups groups, int store) {
+    List<StoreBacklog> all =
+        groups.data().stream()
+            .map(group -> group.readApplied(view -> StoreBacklog.of(view, store, _ -> true)))
+            .toList();
+    return new StoreBacklog(
+        all.stream().mapToLong(StoreBacklog::chunks).sum(),
+        all.stream().mapToLong(StoreBacklog::bytes).sum(),
+        all.stream().flatMapToLong(it -> it.oldestMillis().stream()).min());
+  }
+
+  /// Works on the unfinished backups until none is left, and deletes the objects of released ones.
+  /// One thread does both, so that a backup is never pruned while it is being written.
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
+    while (true) {
+      pruner.prune();
+      List<Backup> unfinished = unfinished();
+      progress.keySet().retainAll(unfinished.stream().map(Backup::id).toList());
+      if (unfinished.isEmpty()) {
+        return;
+      }
+      for (Backup backup : unfinished) {
+        attempt(backup, progress.computeIfAbsent(backup.id(), _ -> new StoreBackupProgress()));
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /// Returns why an unfinished backup is making no progress.
+  public Optional<String> problem(Backup backup) {
+    return Optional.ofNullable(progress.get(backup.id()))
+        .flatMap(
+            it ->
+                it.failure()
+                    .or(() -> it.isUploading() ? obstacles.find(backup.store()) : Optional.empty())
+                    .or(it::stall));
+  }
+
+  /// Reports a scheduled backup that is making no progress.
+  public Optional<HealthProblem> scheduleProblem() {
+    return unfinished().stream()
+        .filter(Backup::isStartedBySchedule)
+        .flatMap(backup -> problem(backup).stream())
+        .findFirst()
+        .map(reason -> BackupScheduler.storeProblem("cannot finish: " + reason));
+  }
+
+  /// Returns the backups that this server has to finish.
+  private List<Backup> unfinished() {
+    return groups.root().isLeader()
+        ? groups.root().readApplied(view -> view.scanAll(Backup.all())).stream()
+            .filter(Backup::isUnfinishedInStore)
+            .toList()
+        : List.of();
+  }
+
+  private Optional<Backup> unfinished(long id) {
+    return unfinished().stream().filter(it -> it.id() == id).findFirst();
+  }
+
+  private void attempt(Backup backup, StoreBackupProgress state)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    state.extendTo(backup.createdAtMillis());
+    try {
+      if (!state.isBackingOff()) {
+        StoredBackups target = new StoredBackups(stores.forWriting(backup.store()));
+        if (state.observe(backlog(groups, backup.store()))) {
+          setPhase(backup.id(), Backup.Phase.SCANNING);
+          scan(backup.id(), target, state);
+        }
+      }
+    } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
+      String reason = BackupScheduler.reason(e);
+      if (!state.failure().equals(Optional.of(reason))) {
+        LOG.atWarn().setCause(e).addKeyValue("backup", backup.id()).log("backup failed; retrying");
+      }
+      state.recordFailure(reason);
+    }
+    setPhase(backup.id(), Backup.Phase.UPLOADING);
+  }
+
+  private void setPhase(long id, Backup.Phase phase)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    if (unfinished(id).filter(it -> it.phase() != phase).isPresent()) {
+      ServiceCommands.submit(groups.root(), new SetBackupPhase(id, phase));
+    }
+  }
+
+  private void scan(long id, StoredBackups target, StoreBackupProgress state)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    // Read the row again: until its phase changed, another request could join the backup.
+    Optional<Backup> backup = unfinished(id);
+    if (backup.isEmpty()) {
+      return;
+    }
+    try (BackupScan scan = source.open(backup.get())) {
+      long openedMillis = clock.millis();
+      for (BackupScan.Source group : scan.sources()) {
+        if (!awaitCopies(backup.get(), group)) {
+          state.extendTo(openedMillis);
+          return;
+        }
+      }
+      int store = backup.get().store();
+      scan.arrangeForStore(
+          group -> new CopiedView(group.rows(), replica(group).appliedView(), store));
+      target.write(scan, () -> unfinished(id).isPresent());
+    }
+    ServiceCommands.submit(groups.root(), new CompleteStoreBackup(clock.millis(), id));
+    LOG.atInfo().addKeyValue("backup", id).log("backup to store complete");
+  }
+
+  /// Waits until the store has the chunks of a view. Returns false if that takes too long.
+  private boolean awaitCopies(Backup backup, BackupScan.Source group) throws InterruptedException {
+    for (TierTotal tier : StoreBacklog.tiers(group.rows(), backup.store())) {
+      List<TierIndex> page = group.rows().scan(tier.entries(), PAGE_SIZE);
+      while (!page.isEmpty()) {
+        for (TierIndex entry : page) {
+          if (!awaitCopy(backup, replica(group), entry.chunk())) {
+            return false;
+          }
+        }
+        page = group.rows().scan(tier.entries().after(page.getLast().key()), PAGE_SIZE);
+      }
+    }
+    return true;
+  }
+
+  private boolean awaitCopy(Backup backup, GroupReplica replica, ChunkId id)
+      throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      Optional<Chunk> chunk = replica.readApplied(view -> view.get(Chunk.key(id)));
+      if (chunk.isPresent() && !chunk.get().tier().canBeCopiedTo(backup.store())) {
+        return true;
+      }
+      if (chunk.isEmpty()
+          || System.nanoTime() - startNanos > CHUNK_TIMEOUT.toNanos()
+          || unfinished(backup.id()).isEmpty()) {
+        return false;
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private GroupReplica replica(BackupScan.Source group) {
+    return groups.group(group.identity().group()).orElseThrow();
+  }
+}
