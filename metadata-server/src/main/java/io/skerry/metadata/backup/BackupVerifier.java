@@ -12,7 +12,6 @@ import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreKeys;
@@ -28,11 +27,9 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,7 +41,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class BackupVerifier {
   private static final int PARALLEL_PACKS = 4;
   private static final int READ_BYTES = 8 << 20;
-  private static final int LIST_PAGE_SIZE = 1_000;
 
   private final ObjectStore store;
   private final KeyStore masterKeys;
@@ -59,7 +55,7 @@ public final class BackupVerifier {
 
   private final Set<ChunkId> suspects = ConcurrentHashMap.newKeySet();
   private final Set<ChunkId> missing = new HashSet<>();
-  private final NavigableMap<String, Long> listedSizes = new TreeMap<>();
+  private final ListedPacks listed;
   private final AtomicLong packs = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
@@ -81,6 +77,7 @@ public final class BackupVerifier {
     this.backup = StoredBackups.keyOf(backup);
     this.storeId = backup.store();
     this.quick = quick;
+    this.listed = new ListedPacks(store);
   }
 
   /// Returns the number of packs checked so far.
@@ -156,7 +153,7 @@ public final class BackupVerifier {
     }
     if (quick) {
       for (Pack pack : due) {
-        record(pack, listedSize(StoreKeys.pack(pack.id())) == pack.content().bytes());
+        record(pack, listed.contains(pack));
       }
     } else {
       parallel.forEach(due, pack -> record(pack, hasExpectedContent(pack)));
@@ -177,18 +174,6 @@ public final class BackupVerifier {
     }
     packs.incrementAndGet();
     bytes.addAndGet(pack.content().bytes());
-  }
-
-  /// Returns the size of an object, or -1. Packs arrive in key order, so one page serves many.
-  private long listedSize(String key) throws StoreException {
-    if (listedSizes.floorKey(key) == null || listedSizes.ceilingKey(key) == null) {
-      listedSizes.clear();
-      String before = key.substring(0, key.length() - 1);
-      for (ObjectInfo object : store.list(StoreKeys.packs(), before, LIST_PAGE_SIZE)) {
-        listedSizes.put(object.key(), object.size());
-      }
-    }
-    return listedSizes.getOrDefault(key, -1L);
   }
 
   private boolean hasExpectedContent(Pack pack) throws IOException {

@@ -46,7 +46,8 @@ final class StoreBackupProgress {
   synchronized Optional<String> stall() {
     return isUploading() && System.nanoTime() - progressNanos > STALL.toNanos()
         ? Optional.of(
-            "some data has not been uploaded for over %d minutes; see skerry health, and skerry fsck --data for unreadable files"
+            ("some data has not been uploaded for over %d minutes; see skerry health, and skerry"
+                    + " fsck --data for unreadable files")
                 .formatted(STALL.toMinutes()))
         : Optional.empty();
   }

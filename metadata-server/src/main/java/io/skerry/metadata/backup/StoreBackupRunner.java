@@ -4,14 +4,17 @@ import io.skerry.metadata.command.backup.CompleteStoreBackup;
 import io.skerry.metadata.command.backup.SetBackupPhase;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.TierIndex;
 import io.skerry.metadata.model.chunk.TierTotal;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.query.StoreBacklog;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.store.ObjectStore;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -130,10 +133,13 @@ public final class StoreBackupRunner {
     state.extendTo(backup.createdAtMillis());
     try {
       if (!state.isBackingOff()) {
-        StoredBackups target = new StoredBackups(stores.forWriting(backup.store()));
+        ObjectStore target = stores.forWriting(backup.store());
         if (state.observe(backlog(groups, backup.store()))) {
+          for (GroupReplica group : groups.data()) {
+            requirePacks(group, backup.store(), new ListedPacks(target));
+          }
           setPhase(backup.id(), Backup.Phase.SCANNING);
-          scan(backup.id(), target, state);
+          scan(backup.id(), new StoredBackups(target), state);
         }
       }
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
@@ -144,6 +150,27 @@ public final class StoreBackupRunner {
       state.recordFailure(reason);
     }
     setPhase(backup.id(), Backup.Phase.UPLOADING);
+  }
+
+  /// Keeps a backup from relying on packs that have vanished, as when a disk was replaced. The data
+  /// group finds them too, and has them repaired or recorded as damaged.
+  private static void requirePacks(GroupReplica group, int store, ListedPacks listed)
+      throws IOException {
+    List<Pack> page = group.readApplied(view -> view.scan(Pack.all(), PAGE_SIZE));
+    while (!page.isEmpty()) {
+      for (Pack pack : page) {
+        if (pack.store() == store
+            && pack.isInUse()
+            && pack.state() != Pack.State.DAMAGED
+            && !listed.contains(pack)) {
+          throw new IOException(
+              "data that was uploaded earlier is missing from the store, and must be"
+                  + " repaired by a worker first");
+        }
+      }
+      RowRange<Pack> rest = Pack.all().after(page.getLast().key());
+      page = group.readApplied(view -> view.scan(rest, PAGE_SIZE));
+    }
   }
 
   private void setPhase(long id, Backup.Phase phase)

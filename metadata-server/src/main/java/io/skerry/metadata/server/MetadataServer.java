@@ -225,21 +225,19 @@ public final class MetadataServer implements AutoCloseable {
     GroupCalls calls = calls(leases);
     Mutations mutations = new Mutations(calls, leases, clock);
     AdvertisedServers servers = advertisedServers(tls, state.peers());
-    CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
+    CapabilityIssuer issuer = capabilityIssuer(keys, leaderClock);
     Backups backups = startBackups(state, keys);
     HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem);
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
-    var shared =
-        new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline, stores);
+    var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
-    register(services)
-        .open(handlers(shared, clusterView, leader(clusterView, state, fatal), backups));
+    var leader = leader(clusterView, state, fatal);
+    register(services).open(handlers(shared, clusterView, leader, backups));
     startJoinPort(ports, shared, servers);
     new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
-    var metrics =
-        new Metrics(serverMetrics, groups, state.antiEntropy(), capabilities, reconcilers);
+    var metrics = new Metrics(serverMetrics, groups, state.antiEntropy(), issuer, reconcilers);
     register(status.publish(statusPages(state, health, metrics, tls)));
     register(new StepDownOnShutdown(groups, self.address()));
   }

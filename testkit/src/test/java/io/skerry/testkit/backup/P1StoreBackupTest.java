@@ -82,15 +82,20 @@ class P1StoreBackupTest {
     assertTrue(damaged.out().contains("/demo: packs/" + pack.getFileName()), damaged::toString);
     await().atMost(TIMEOUT).until(() -> Files.exists(pack));
     cli.succeed("backup", "verify");
+
+    Files.delete(pack);
+    cli.succeed("backup", "create", "--store", "cold");
+    assertTrue(Files.exists(pack));
   }
 
   private void supersede(Backups backups) throws IOException {
     backups.release(1);
     backups.release(2);
+    backups.release(3);
     backups.setSchedule(new BackupSchedule(Duration.ofSeconds(1), 1, Optional.of("cold")));
     await()
         .atMost(TIMEOUT)
-        .until(() -> backups.list().stream().anyMatch(it -> it.complete() && it.id() > 3));
+        .until(() -> backups.list().stream().anyMatch(it -> it.complete() && it.id() > 4));
     backups.setSchedule(BackupSchedule.OFF);
     List<BackupStatus> retained = backups.list();
     assertEquals(1, retained.size(), retained::toString);

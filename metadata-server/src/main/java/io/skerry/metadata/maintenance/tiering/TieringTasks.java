@@ -7,9 +7,11 @@ import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ChunkId;
@@ -23,6 +25,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
@@ -48,6 +51,9 @@ public final class TieringTasks {
   private final ReplicaRestorer restorer = new ReplicaRestorer();
   private final PackCollector collector = new PackCollector();
   private final Map<Integer, Listing> listings = new HashMap<>();
+
+  /// The newest backup for which each store's listing was started.
+  private final Map<Integer, Long> listedForBackup = new HashMap<>();
 
   /// The position and the time of a store's next page.
   private record Listing(String afterKey, long dueNanos) {
@@ -127,6 +133,16 @@ public final class TieringTasks {
 
   private void list(int store)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    // A backup does not finish while packs are missing, so it must not wait for the daily listing.
+    OptionalLong backup =
+        replica.readApplied(view -> StoredCopies.pins(view).uploading()).stream()
+            .filter(pin -> pin.store() == store)
+            .mapToLong(BackupPins.Pin::backup)
+            .max();
+    if (backup.isPresent() && backup.getAsLong() > listedForBackup.getOrDefault(store, 0L)) {
+      listedForBackup.put(store, backup.getAsLong());
+      listings.remove(store);
+    }
     Listing listing = listings.getOrDefault(store, Listing.in(Duration.ZERO, ""));
     if (System.nanoTime() - listing.dueNanos() < 0) {
       return;
@@ -154,7 +170,7 @@ public final class TieringTasks {
         store,
         page.resumeAfter()
             .map(key -> Listing.in(Duration.ZERO, key))
-            .orElse(Listing.in(LISTING_INTERVAL, "")));
+            .orElse(Listing.in(backup.isPresent() ? LISTING_RETRY : LISTING_INTERVAL, "")));
   }
 
   private void submit(List<? extends Command> commands)

@@ -3,8 +3,8 @@ package io.skerry.metadata.rpc.admin;
 import io.skerry.metadata.backup.BackupVerifier;
 import io.skerry.proto.rpc.BackupDamage;
 import io.skerry.proto.rpc.VerifyBackupReply;
-import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
@@ -30,7 +30,7 @@ final class VerificationSource implements ServerCursors.Source<VerifyBackupReply
     if (task.state() == Future.State.FAILED) {
       finished = true;
       Throwable failure = task.exceptionNow();
-      reply.setFailure(failure instanceof IOException ? failure.getMessage() : failure.toString());
+      reply.setFailure(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
     } else if (task.state() == Future.State.SUCCESS) {
       List<BackupVerifier.Damage> all = task.resultNow();
       all.stream().skip(sent).limit(PAGE_SIZE).forEach(it -> reply.addDamage(toProto(it)));

@@ -26,7 +26,7 @@ public final class BackupSites {
     for (Namespace namespace : root.scanAll(Namespace.all())) {
       if (!store.mayHold(namespace)) {
         throw notPermitted(
-            "%s; use a store at one of those sites, or allow this one: skerry namespace set %s store=%s"
+            "%s; use a store at such a site, or allow this one: skerry namespace set %s store=%s"
                 .formatted(conflict(namespace, store), namespace.name(), store.name()));
       }
     }

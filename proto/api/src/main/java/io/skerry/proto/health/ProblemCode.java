@@ -143,8 +143,8 @@ public enum ProblemCode implements DiagnosticCode {
           + "detected.",
       "Run `skerry job resume JOB` as soon as possible."),
   SCHEDULED_BACKUP_FAILING(
-      "A scheduled backup failed or has been running for over an hour.",
-      "Check that `backupDir` is mounted and writable and has free space, and that every "
+      "A scheduled backup failed or is making no progress.",
+      "Check that the store, or `backupDir`, is available and has free space, and that every "
           + "group has a quorum."),
   BACKUPS_RETAIN_SPACE(
       "Backups retain deleted data while storage nodes are low on space.",

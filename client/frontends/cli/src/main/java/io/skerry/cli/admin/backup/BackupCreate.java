@@ -29,11 +29,11 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Back up everything to a store, or only the metadata to a file.",
     description = {
-      "With --store, the backup contains all files, snapshots, versions, users and permissions. Only"
-          + " data that the store lacks is uploaded. Interrupting the command does not stop the"
+      "With --store, the backup contains all files, snapshots, versions, users and permissions."
+          + " Only data that the store lacks is uploaded. Interrupting the command does not stop the"
           + " backup.",
-      "A backup FILE contains no file data, and is useless if the storage nodes are lost. Both kinds"
-          + " are encrypted, and restoring them requires the cluster's master key."
+      "A backup FILE contains no file data, and is useless if the storage nodes are lost. Both"
+          + " kinds are encrypted, and restoring them requires the cluster's master key."
     },
     footer = {
       "  skerry --as admin backup create --store cold",
@@ -97,10 +97,7 @@ public final class BackupCreate extends Subcommand {
 
   private void toStore(ClusterAdmin cluster, String name, Duration retention) throws IOException {
     long id = cluster.backups().begin(name, retention).id();
-    terminal()
-        .note(
-            "backup %d: started; it continues if you interrupt this command (see: skerry backup list)"
-                .formatted(id));
+    terminal().note("backup %d: started; it continues if you interrupt this command".formatted(id));
     ProgressNotes progress = new ProgressNotes(terminal());
     BackupStatus backup =
         cluster
@@ -117,15 +114,17 @@ public final class BackupCreate extends Subcommand {
                                 it.problem().map(why -> "; waiting: " + why).orElse(""))));
     if (!backup.complete()) {
       throw CommandException.of(
-          "backup %d is not complete: %s; it continues when this is resolved (to cancel: skerry backup release %d)"
+          ("backup %d is not complete: %s; it continues when this is resolved (to cancel:"
+                  + " skerry backup release %d)")
               .formatted(id, backup.problem().orElseThrow(), id));
     }
+    BackupOutput.noteLostData(terminal(), cluster);
     if (json) {
       terminal().json(new StoreResult(backup));
       return;
     }
     printLine(
-        "backup %d: complete, with all file data, in store %s; kept until %s"
+        "backup %d: complete, with metadata and file data, in store %s; kept until %s"
             .formatted(id, name, backup.expires().map(Instant::toString).orElse("released")));
     BackupOutput.noteRestore(terminal(), cluster.stores().get(name));
   }

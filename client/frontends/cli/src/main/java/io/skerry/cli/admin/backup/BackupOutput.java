@@ -6,6 +6,7 @@ import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.StoreSummary;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.ProblemCode;
 
 /// Text that several backup commands print.
 final class BackupOutput {
@@ -23,6 +24,13 @@ final class BackupOutput {
   /// Prints to standard error what would be lost with the cluster, and what to run.
   static void noteProtection(Terminal terminal, ClusterAdmin cluster) throws SkerryException {
     cluster.health().protection().lines().forEach(terminal::note);
+  }
+
+  /// Warns about data that no backup can contain, because the cluster has already lost it.
+  static void noteLostData(Terminal terminal, ClusterAdmin cluster) throws SkerryException {
+    cluster.health().problems().stream()
+        .filter(it -> it.code() == ProblemCode.STORE_DATA_DAMAGED)
+        .forEach(it -> terminal.note("warning: " + it.description() + "; " + it.operatorAction()));
   }
 
   /// Prints to standard error what a restore from a store requires.
