@@ -12,6 +12,7 @@ import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.PackRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,17 +20,19 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /// Begins, completes and releases backups at random. The chunks that a backup references must exist
-/// until it is released, and must be freed afterwards.
+/// until it is released, on storage nodes or in the packs that it knows, and must be freed
+/// afterwards.
 final class SimulatedBackups {
   private static final int MAX_BACKUPS = 4;
 
   private final Random random;
 
   /// The chunks that were live when each backup was read, by backup ID.
-  private final TreeMap<Long, Set<ChunkId>> referencedChunks = new TreeMap<>();
+  private final TreeMap<Long, List<Chunk>> referencedChunks = new TreeMap<>();
 
   private final List<Backup> backups = new ArrayList<>();
   private long lastId;
@@ -37,7 +40,11 @@ final class SimulatedBackups {
   /// Cluster map version. Starts above any version that other commands produce.
   private long mapVersion = 1L << 40;
 
-  SimulatedBackups(Random random) {
+  private final BiPredicate<ChunkId, PackRange> stored;
+
+  /// @param stored whether an external store has a chunk at a position
+  SimulatedBackups(Random random, BiPredicate<ChunkId, PackRange> stored) {
+    this.stored = stored;
     this.random = random;
   }
 
@@ -45,7 +52,7 @@ final class SimulatedBackups {
   Optional<Command> next(MemoryStore store, long nowMillis) {
     return switch (random.nextInt(60)) {
       case 0 -> backups.size() < MAX_BACKUPS ? begin() : Optional.empty();
-      case 1 -> complete();
+      case 1, 6, 7 -> advance(store);
       case 2 -> release();
       case 3, 4, 5 -> {
         List<RetainedChunk> retained = store.all(RetainedChunk.class);
@@ -64,16 +71,38 @@ final class SimulatedBackups {
 
   private Optional<Command> begin() {
     lastId++;
-    backups.add(new Backup(lastId, 0, 0, "", false));
+    int store = random.nextInt(3);
+    Backup.Phase phase = store == 0 ? Backup.Phase.SCANNING : Backup.Phase.UPLOADING;
+    backups.add(new Backup(lastId, 0, 0, "", phase, "", store));
     return importBackups();
   }
 
-  private Optional<Command> complete() {
-    if (backups.isEmpty() || random.nextBoolean()) {
+  /// Moves a backup to its next phase. A backup to a store completes once all its chunks are there.
+  private Optional<Command> advance(MemoryStore store) {
+    if (backups.isEmpty()) {
       return Optional.empty();
     }
     int index = random.nextInt(backups.size());
-    backups.set(index, backups.get(index).completed(0));
+    Backup backup = backups.get(index);
+    if (backup.phase() == Backup.Phase.UPLOADING) {
+      backups.set(index, backup.withPhase(Backup.Phase.SCANNING));
+      return importBackups();
+    }
+    if (backup.store() != 0 && !backup.complete()) {
+      List<Chunk> located =
+          referencedChunks.getOrDefault(backup.id(), List.of()).stream()
+              .map(chunk -> store.get(chunk.key()).orElseThrow())
+              .toList();
+      if (located.stream().anyMatch(chunk -> !chunk.tier().stores().contains(backup.store()))) {
+        return Optional.empty();
+      }
+      referencedChunks.put(
+          backup.id(),
+          located.stream()
+              .map(it -> it.withCopies(it.copyIn(backup.store()).stream().toList()).asExternal())
+              .toList());
+    }
+    backups.set(index, backup.completed(0));
     return importBackups();
   }
 
@@ -88,17 +117,27 @@ final class SimulatedBackups {
   /// Reads each incomplete backup at random times.
   void read(MemoryStore store) {
     for (Backup backup : backups) {
-      if (!backup.complete() && random.nextInt(10) == 0) {
+      if (backup.phase() == Backup.Phase.SCANNING && random.nextInt(10) == 0) {
         referencedChunks.put(backup.id(), live(store));
       }
     }
   }
 
-  private static Set<ChunkId> live(MemoryStore store) {
+  private static List<Chunk> live(MemoryStore store) {
     return store.all(Chunk.class).stream()
-        .filter(chunk -> !chunk.isInline() && chunk.liveBytes() > 0)
-        .map(Chunk::id)
-        .collect(Collectors.toCollection(TreeSet::new));
+        .filter(chunk -> !chunk.isInline() && chunk.liveBytes() > 0 && chunk.partOf().isEmpty())
+        .toList();
+  }
+
+  /// Returns whether a chunk is where a backup expects it. An unfinished backup to a store looks
+  /// its chunks up again.
+  private boolean isRestorable(MemoryStore store, long backup, Chunk known) {
+    Optional<Chunk> current = store.get(known.key());
+    if (backups.stream().anyMatch(it -> it.id() == backup && it.store() != 0 && !it.complete())) {
+      return current.isPresent();
+    }
+    return known.copies().stream().anyMatch(copy -> stored.test(known.id(), copy.range()))
+        || (!known.isExternal() && current.filter(it -> !it.isExternal()).isPresent());
   }
 
   /// Asserts that all referenced chunks exist and that retained chunks are accounted for.
@@ -108,7 +147,7 @@ final class SimulatedBackups {
             chunks.forEach(
                 chunk ->
                     assertTrue(
-                        store.get(Chunk.key(chunk)).isPresent(),
+                        isRestorable(store, backup, chunk),
                         () -> "backup " + backup + " references deleted chunk " + chunk)));
     Set<ChunkId> retained =
         store.all(RetainedChunk.class).stream()

@@ -70,6 +70,7 @@ final class Simulation {
   private final SimulatedKeys keys;
   private final SimulatedCompaction compaction;
   private final SimulatedErasureCoding erasureCoding;
+  private final SimulatedTiering tiering;
   private final SimulatedBatches batches;
   private final SimulatedLimits limits;
   private final SimulatedHistory history;
@@ -106,7 +107,8 @@ final class Simulation {
 
   Simulation(long seed) {
     random = new Random(seed);
-    backups = new SimulatedBackups(new Random(seed));
+    tiering = new SimulatedTiering(new Random(seed), fixture, this::runAsService, deleted);
+    backups = new SimulatedBackups(new Random(seed), tiering::holds);
     keys = new SimulatedKeys(new Random(seed), model.sessions);
     compaction = new SimulatedCompaction(new Random(seed), fixture, this::runAsService);
     erasureCoding = new SimulatedErasureCoding(new Random(seed), fixture, this::runAsService);
@@ -130,6 +132,11 @@ final class Simulation {
   private void setTrashEnabled(boolean enabled) {
     model.trash.enabled = enabled;
     fixture.runOk(NamespaceUpdates.trash(MetadataFixture.ADMIN, "demo", enabled ? 60 : 0));
+  }
+
+  /// Returns the kinds of tiering command that were submitted.
+  Set<Class<?>> tieringCommands() {
+    return tiering.submitted();
   }
 
   OutcomeCoverage coverage() {
@@ -162,6 +169,7 @@ final class Simulation {
     if (steps % (steps <= 400 ? CHECK_EVERY : CHECK_LONG_RUNS_EVERY) == 0) {
       StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
       backups.check(fixture.store());
+      tiering.check();
       model.locks.assertMatches(fixture.store());
       new TreeCheck(fixture.store(), compaction).assertMatches(model);
       history.check();
@@ -201,6 +209,7 @@ final class Simulation {
       StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     }
     backups.finish(fixture.store(), fixture.nowMillis()).forEach(this::runAsService);
+    tiering.finish(this::confirmDeletions);
     StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     backups.check(fixture.store());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
@@ -358,6 +367,7 @@ final class Simulation {
     limits.step();
     compaction.step();
     erasureCoding.step();
+    tiering.step();
     backups.read(fixture.store());
     backups.next(fixture.store(), fixture.nowMillis()).ifPresent(this::runAsService);
     if (random.nextInt(4) == 0) {
@@ -366,13 +376,7 @@ final class Simulation {
               fixture.tick(), 16 + random.nextInt(30), randomPurgeStart(fixture.store())));
     }
     if (random.nextInt(5) == 0) {
-      for (Garbage garbage : fixture.store().all(Garbage.class)) {
-        int node = garbage.nodes().get(0);
-        runAsService(new ConfirmTasks(node, List.of(garbage.chunk()), List.of()));
-        if (garbage.nodes().size() == 1) {
-          deleted.add(garbage.chunk());
-        }
-      }
+      confirmDeletions();
     }
     if (random.nextInt(60) == 0) {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
@@ -384,6 +388,16 @@ final class Simulation {
       model.sessions.end(client.session);
       model.locks.endSession(client.session);
       clients.remove(caller.principal());
+    }
+  }
+
+  private void confirmDeletions() {
+    for (Garbage garbage : fixture.store().all(Garbage.class)) {
+      int node = garbage.nodes().get(0);
+      runAsService(new ConfirmTasks(node, List.of(garbage.chunk()), List.of()));
+      if (garbage.nodes().size() == 1) {
+        deleted.add(garbage.chunk());
+      }
     }
   }
 

@@ -1,9 +1,12 @@
 package io.skerry.metadata.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -31,6 +34,8 @@ class SimulationTest {
 
   private static final int SEEDS = Math.min(10, Integer.getInteger("seeds", 4));
 
+  private static final Set<Class<?>> TIERING_COMMANDS = ConcurrentHashMap.newKeySet();
+
   @Test
   @Tag("e2e")
   void replicasMatchModelAndAllOutcomesAreCovered() throws Exception {
@@ -45,6 +50,7 @@ class SimulationTest {
       }
     }
     total.assertComplete();
+    assertEquals(SimulatedTiering.COMMANDS, TIERING_COMMANDS);
   }
 
   @Test
@@ -72,6 +78,7 @@ class SimulationTest {
         simulation.step();
       }
       simulation.finish();
+      TIERING_COMMANDS.addAll(simulation.tieringCommands());
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }

@@ -26,6 +26,7 @@ import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.BlockLayout;
@@ -191,10 +192,10 @@ final class StateCheck {
     for (Allocation row : store.all(Allocation.class)) {
       assertTrue(!row.isChunk() || all.add(row.chunk()), () -> "duplicate chunk ID: " + row);
     }
-    Set<ChunkId> erasureCoded = new TreeSet<>();
+    Set<ChunkId> withoutReplicas = new TreeSet<>();
     for (Chunk row : store.all(Chunk.class)) {
       if (!row.hasReplicas() && !row.isInline()) {
-        erasureCoded.add(row.id()); // its replicas are garbage or already deleted
+        withoutReplicas.add(row.id()); // its replicas are garbage or already deleted
         all.add(row.id());
       } else {
         assertTrue(all.add(row.id()), () -> "duplicate chunk ID: " + row);
@@ -202,10 +203,11 @@ final class StateCheck {
     }
     for (Garbage row : store.all(Garbage.class)) {
       assertTrue(
-          all.add(row.chunk()) || erasureCoded.contains(row.chunk()),
+          all.add(row.chunk()) || withoutReplicas.contains(row.chunk()),
           () -> "duplicate chunk ID: " + row);
       assertFalse(row.nodes().isEmpty());
     }
+    store.all(Pack.class).forEach(row -> assertTrue(all.add(row.id()), row::toString));
     long issued = store.counter(Counter.Kind.CHUNK, 0);
     assertEquals(issued, all.size(), "leaked chunk IDs");
     for (MissingReplica row : store.all(MissingReplica.class)) {

@@ -5,6 +5,7 @@ import io.skerry.metadata.command.backup.ReleaseRetainedChunks;
 import io.skerry.metadata.command.tiering.ForgetPacks;
 import io.skerry.metadata.command.tiering.RecordPackRepair;
 import io.skerry.metadata.command.tiering.ReleasePack;
+import io.skerry.metadata.command.tiering.SuspectPacks;
 import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.store.Pack;
@@ -48,7 +49,7 @@ public final class PackCollector {
         commands.add(new ForgetPacks(List.of(pack.id())));
       } else if (ForgetPacks.isDeletable(state, pack, nowMillis, graceMillis)) {
         deletable.add(pack);
-      } else if (ReleasePack.isDue(state, pack)) {
+      } else if (ReleasePack.isDue(state, pack, nowMillis)) {
         commands.add(new ReleasePack(nowMillis, pack.id()));
       } else if (removed.test(pack.store())
           && pack.isInUse()
@@ -58,6 +59,10 @@ public final class PackCollector {
         commands.add(new RecordPackRepair(nowMillis, pack.id(), pack.content(), all));
       } else if (!pack.isInUse() || StoredCopies.isWanted(state, pack)) {
         continue;
+      } else {
+        Optional.of(ReleasePack.unverifiedSuccessors(state, pack, nowMillis))
+            .filter(packs -> !packs.isEmpty())
+            .ifPresent(packs -> commands.add(new SuspectPacks(nowMillis, packs)));
       }
       if (++examined == MAX_PACKS) {
         cursors.advance(Pack.all(), pack);

@@ -46,6 +46,7 @@ public final class PurgeCheck {
           Table.MISSING_REPLICA,
           Table.BACKUP_PINS,
           Table.RETAINED_CHUNK,
+          Table.EXTERNAL_STORE,
           Table.PACK,
           Table.DELETED_NAMESPACE);
 
