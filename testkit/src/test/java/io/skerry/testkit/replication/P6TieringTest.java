@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -49,30 +51,37 @@ class P6TieringTest {
   private Skerry admin;
   private Path store;
 
-  @Test
-  void dataMovesToTheStoreAndBack() throws Exception {
+  @BeforeEach
+  void startCluster() throws IOException {
     ClusterSpec spec =
         new ClusterSpec(1, 3, 1, "192m")
             .withSetting("openFileLease", "2s")
             .withSetting("placement.groupsPerNode", "2");
     store = Files.createDirectory(directory.resolve("nas"));
-    try (LocalCluster started = LocalCluster.start(spec, directory.resolve("cluster"));
-        Skerry connected = started.connect("admin")) {
-      cluster = started;
-      admin = connected;
-      cluster.addWorker("w1");
-      admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
-      writeFiles();
-      evictDespiteDamage();
-      readDuringOutage();
-      deleteWhileReading();
+    cluster = LocalCluster.start(spec, directory.resolve("cluster"));
+    admin = cluster.connect("admin");
+    cluster.addWorker("w1");
+  }
 
-      set("store", "none");
-      eventually().until(() -> packs().isEmpty() && chunksOnNodes() >= 2 * files.size());
-      assertReadable();
-      assertEquals(List.of(), findings());
-      eventually().untilAsserted(() -> admin.cluster().stores().remove("cold", false));
-    }
+  @AfterEach
+  void stopCluster() {
+    admin.close();
+    cluster.close();
+  }
+
+  @Test
+  void dataMovesToTheStoreAndBack() throws Exception {
+    admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
+    writeFiles();
+    evictDespiteDamage();
+    readDuringOutage();
+    deleteWhileReading();
+
+    set("store", "none");
+    eventually().until(() -> packs().isEmpty() && chunksOnNodes() >= 2L * files.size());
+    assertReadable();
+    assertEquals(List.of(), findings());
+    eventually().untilAsserted(() -> admin.cluster().stores().remove("cold", false));
   }
 
   private void writeFiles() throws IOException {
