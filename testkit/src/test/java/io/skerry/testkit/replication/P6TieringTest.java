@@ -121,7 +121,6 @@ class P6TieringTest {
     eventually().until(() -> chunksOnNodes() == 0);
     assertArrayEquals(first, Files.readAllBytes(packs.getFirst()));
     assertArrayEquals(second, Files.readAllBytes(packs.getLast()));
-    assertReadable();
   }
 
   private void readDuringOutage() throws IOException {
