@@ -11,6 +11,7 @@ import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Units;
+import io.skerry.store.StoreUrl;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +65,8 @@ record ProtectionReport(
     return (mirrored.isEmpty()
             ? ""
             : ", but not what was mirrored of " + NamespaceData.names(mirrored))
-        + (last.filter(it -> store(it).url().startsWith("file:")).isPresent()
+        + (last.filter(it -> StoreUrl.parse(store(it).url()) instanceof StoreUrl.Directory)
+                .isPresent()
             ? "; everything if the store's directory is lost too"
             : "");
   }

@@ -30,7 +30,7 @@ class BackupAndStoreHealthTest {
   private static final long MIB = 1 << 20;
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000_000);
   private static final ExternalStore COLD =
-      new ExternalStore(1, "cold", "s3://b/p", "", "", "", false);
+      new ExternalStore(1, "cold", "s3://acme/p", "", "", "", false);
   private static final Subject S1 = Subject.storageNode("s1");
   private static final Subject S2 = Subject.storageNode("s2");
   private static final List<StoreStatus> WORKING = List.of(new StoreStatus(1, false, ""));

@@ -56,7 +56,7 @@ class LocateDataTest {
               ALICE,
               session,
               file,
-              fixture.writtenChunk(session, chunks.get(i), i * BYTES, BYTES, 3)));
+              fixture.writtenChunk(session, chunks.get(i), (long) i * BYTES, BYTES, 3)));
     }
   }
 

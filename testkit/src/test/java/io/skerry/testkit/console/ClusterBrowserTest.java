@@ -105,6 +105,7 @@ class ClusterBrowserTest {
             });
     browser.driver().navigate().refresh();
     browser.find(".plot[aria-label$='iB/s'] canvas");
+    browser.awaitText("Everything, including");
     browser.inspect("overview");
   }
 

@@ -47,7 +47,9 @@ public final class ExplainCommand extends Subcommand {
   private static final List<Subject.Kind> SERVERS =
       List.of(Subject.Kind.METADATA_SERVER, Subject.Kind.STORAGE_NODE, Subject.Kind.WORKER);
   private static final List<Subject.Kind> NAMED =
-      Stream.concat(SERVERS.stream(), Stream.of(Subject.Kind.NAMESPACE, Subject.Kind.USER))
+      Stream.concat(
+              SERVERS.stream(),
+              Stream.of(Subject.Kind.NAMESPACE, Subject.Kind.USER, Subject.Kind.STORE))
           .toList();
   private static final String ANY_SERVER = "node ";
 
@@ -139,6 +141,9 @@ public final class ExplainCommand extends Subcommand {
           numbered.group(1).equals("pg")
               ? "pg/" + numbered.group(2) + ": no such placement group"
               : "group/" + numbered.group(2) + ": no such metadata group");
+    }
+    if (text.startsWith(Subject.Kind.STORE.noun() + ' ')) {
+      throw CommandException.of(text + ": no problems are reported; see: skerry store list");
     }
     throw CommandException.of(
         text

@@ -21,6 +21,7 @@ class ExplainCommandTest {
             Subject.metadataServer("m1"),
             Subject.server(Role.WORKER, "w1"),
             Subject.namespace("demo"),
+            Subject.store("cold"),
             Subject.metadataGroup(2),
             Subject.placementGroup(7),
             Subject.job(Job.ANTI_ENTROPY),

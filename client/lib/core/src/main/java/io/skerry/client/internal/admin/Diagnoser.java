@@ -17,9 +17,11 @@ import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.PlacementState;
 import io.skerry.proto.types.Role;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -203,8 +205,12 @@ public final class Diagnoser implements Diagnostics {
     HealthReport health = cluster.health();
     Subject owner = Subject.namespace(name);
     List<Subject> down = replicas.down().stream().map(Subject::storageNode).toList();
-    List<HealthProblem> problems =
-        problems(health, it -> it.subject().equals(owner) || down.contains(it.subject()));
+    List<Subject> causes = new ArrayList<>(down);
+    causes.add(owner);
+    if (status.isRegular()) {
+      causes.addAll(requiredStores(path));
+    }
+    List<HealthProblem> problems = problems(health, it -> causes.contains(it.subject()));
     // If the replicas are unknown, any problem may affect the file.
     boolean available = replicas.failure().isEmpty() ? down.isEmpty() : health.problems().isEmpty();
     return new Diagnosis(
@@ -221,6 +227,14 @@ public final class Diagnoser implements Diagnostics {
         available && problems.isEmpty(),
         problems,
         activities(health, owner));
+  }
+
+  /// Returns the stores that hold data of a file, unless all of it is local.
+  private List<Subject> requiredStores(String path) throws SkerryException {
+    DataLocation location = files.dataLocation(path);
+    return location.externalBytes() == 0
+        ? List.of()
+        : location.storeBytes().keySet().stream().map(Subject::store).toList();
   }
 
   private Diagnosis.Replicas locate(String path) throws SkerryException {
