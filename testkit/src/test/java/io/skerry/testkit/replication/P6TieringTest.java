@@ -128,7 +128,8 @@ class P6TieringTest {
     DurableFiles.rename(store, unmounted);
     files.put("/lake/new", Contents.of(3, 100_000));
     Contents.write(admin.files(), "/lake/new", files.get("/lake/new"));
-    try (Skerry reader = cluster.connect("admin")) {
+    try (Skerry reader =
+        Skerry.connect(cluster.config("admin", "a").withCallTimeout(Duration.ofSeconds(8)))) {
       assertArrayEquals(files.get("/lake/new"), Contents.read(reader.files(), "/lake/new"));
       String error =
           assertThrows(IOException.class, () -> Contents.read(reader.files(), "/lake/small0"))

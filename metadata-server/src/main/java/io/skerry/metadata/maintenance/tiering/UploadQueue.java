@@ -34,7 +34,7 @@ final class UploadQueue {
   /// ... or when no chunk has been added for `keep-local`, within these bounds.
   private static final Duration MIN_IDLE = Duration.ofSeconds(3);
 
-  private static final Duration MAX_IDLE = Duration.ofSeconds(30);
+  private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
   /// Interval at which scans start over, to find the chunks of failed uploads.
   private static final Duration RESCAN = Duration.ofSeconds(30);
