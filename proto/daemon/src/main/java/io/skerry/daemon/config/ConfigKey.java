@@ -85,7 +85,7 @@ public record ConfigKey(String name, Key spec, Class<?> type, Class<?> valueType
       return Duration.ofMillis(number);
     } else if (valueType == ByteSize.class) {
       return new ByteSize(number);
-    } else if (valueType == long.class) {
+    } else if (valueType == long.class || valueType == Long.class) {
       return number;
     } else if (number != (int) number) {
       throw new IllegalArgumentException(text + " is out of range");

@@ -83,7 +83,7 @@ public final class BackupRestore extends Subcommand {
       names = "--credentials",
       paramLabel = "FILE",
       description =
-          "S3 credentials in the format of ~/.aws/credentials, which are copied to DIR/keys"
+          "S3 credentials in the format of ~/.aws/credentials, which are copied to DIR"
               + " (default: the command and the servers use their environment).")
   private Optional<String> credentials = Optional.empty();
 

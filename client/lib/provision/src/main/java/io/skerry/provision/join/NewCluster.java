@@ -1,5 +1,6 @@
 package io.skerry.provision.join;
 
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Yaml;
 import io.skerry.proto.files.DurableFiles;
@@ -108,7 +109,18 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
       tool.restore(
           writeSpec(Map.of()), source.pinnedTo(backup), /* standalone= */ false, listener::warning);
       keys.keep();
+      distributeCredentials(keys.storeCredentials());
       return writeAdminProfile(backup.cluster());
+    }
+  }
+
+  /// Each server of a cluster has its own credentials file.
+  private void distributeCredentials(Path file) throws IOException {
+    if (Files.exists(file)) {
+      for (Server server : servers) {
+        Path copy = config(server).resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE);
+        DurableFiles.replace(copy, Files.readString(file), FileProtection.PRIVATE);
+      }
     }
   }
 
