@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupGuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
-  /// Defines `as USER COMMAND`, which runs on that user's device, `serve` and `inventory DIR`.
+  /// Defines `as USER COMMAND`, which runs on that user's device, `serve` and `inventory DIR`. The
+  /// inventory omits the IDs of versions, which a restore changes.
   private static final String PREAMBLE =
       """
       export PATH=$PWD:$PATH HOME=$PWD SKERRY_DIR=$PWD/skerry-data; mkdir safe nas
@@ -29,8 +30,8 @@ class BackupGuideTest {
       sleep 0.2; done; }
       inventory() { mkdir $1 && as alice "skerry get -r /data/team ../../$1/team" \
       && skerry get -r /data/.snapshots/monday/team $1/monday \
-      && skerry version list /data/team/large >$1/versions \
-      && skerry version cat /data/team/large $(awk 'END {print $1}' $1/versions) >$1/oldest \
+      && skerry version list /data/team/large >list && awk '{$1=""} 1' list >$1/versions \
+      && skerry version cat /data/team/large $(awk 'END {print $1}' list) >$1/oldest \
       && skerry getfacl /data/team/large /data/team/private >$1/permissions; }
       """;
 

@@ -1,8 +1,8 @@
 package io.skerry.provision.join;
 
-import io.skerry.daemon.config.SharedKeys;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Yaml;
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.KeyImport;

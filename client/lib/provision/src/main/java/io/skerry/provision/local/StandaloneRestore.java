@@ -114,12 +114,12 @@ public record StandaloneRestore(
           options.port().map(StandaloneNodes::ports).orElseGet(() -> ports(host, address.port())),
           options.site().orElse(original.site()));
     } catch (ProvisionException e) {
-      if (options.host().isPresent() && options.port().isPresent()) {
+      if (options.host().isPresent()) {
         throw e;
       }
       throw ProvisionException.of(
-          ("the original server's address is %s, and it may still be running (%s); for a"
-                  + " rehearsal, add: --host localhost --port 0")
+          ("cannot use the original server's address %s (%s); stop the original, or choose another"
+                  + " address; for a rehearsal, add: --host localhost --port 0")
               .formatted(address, e.getMessage()));
     }
   }
