@@ -1,5 +1,9 @@
 package io.skerry.testkit.sites;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.testkit.cluster.ClusterNode;
@@ -14,18 +18,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.awaitility.Awaitility.await;
-import java.util.concurrent.Future;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
 /// Site a (s1, s3, s5) stores the data. Site b (s2, s4) has only caches.
 @Tag("e2e")
 class SiteCacheTest {
@@ -44,7 +46,8 @@ class SiteCacheTest {
   @Test
   void eachByteReachesTheSiteOnce() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 5, 2, "192m").withSetting("placement.groupsPerNode", "1");
-    try (LocalCluster started = LocalCluster.start(spec, directory.resolve("cluster"), this::addCache);
+    try (LocalCluster started =
+            LocalCluster.start(spec, directory.resolve("cluster"), this::addCache);
         Skerry connected = started.connect("admin")) {
       cluster = started;
       admin = connected;
@@ -67,7 +70,12 @@ class SiteCacheTest {
       readAtB(1);
 
       cli.succeed("namespace", "set", "lake", "erasure-coding=rs-2-1", "erasure-coding-after=1s");
-      await().atMost(TIMEOUT).until(() -> admin.cluster().namespaces().stream().anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  admin.cluster().namespaces().stream()
+                      .anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
       assertFetchedOnce(SITE_B, "skerry_storage_cache_remote_bytes_total");
 
       readFromStoreWithoutShards(cli);
@@ -78,7 +86,9 @@ class SiteCacheTest {
     Path store = Files.createDirectory(directory.resolve("nas"));
     admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
     cli.succeed("namespace", "set", "lake", "store=cold");
-    await().atMost(TIMEOUT).until(() -> admin.cluster().stores().get("cold").storedBytes() == CONTENT.length);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> admin.cluster().stores().get("cold").storedBytes() == CONTENT.length);
     cluster.stop("s3");
     cluster.stop("s5");
     for (Path file : cacheFiles()) {
@@ -98,7 +108,9 @@ class SiteCacheTest {
   private void restart(String node) {
     cluster.stop(node);
     cluster.restart(node);
-    await().atMost(TIMEOUT).until(() -> StatusPages.metric(cluster, node, "skerry_storage_serving") == 1);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> StatusPages.metric(cluster, node, "skerry_storage_serving") == 1);
   }
 
   private void assertFetchedOnce(List<String> nodes, String metric) throws Exception {

@@ -259,6 +259,7 @@ public final class ContentReader {
         // On a slow link, the grants may expire before the other replicas are tried.
         boolean grantExpired =
             fetch == first
+                && !fetch.hasStoreFailed()
                 && !ExtentPage.isGrantValid(range.dataExtent().located().grantedAtNanos());
         if (deadline.isExpired() && !grantExpired) {
           // its chunks may have been garbage-collected

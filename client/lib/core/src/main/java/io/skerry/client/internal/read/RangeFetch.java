@@ -331,11 +331,20 @@ public final class RangeFetch {
     return coalesced.isPresent() || hedgedRead.hasUnreachableNode();
   }
 
+  /// See [HedgedRead#hasStoreFailed].
+  boolean hasStoreFailed() {
+    return hedgedRead.hasStoreFailed()
+        || coalesced.filter(CoalescedRead::hasStoreFailed).isPresent();
+  }
+
   SkerryException unreadable(RemotePath path) {
     long last = range.position() + range.length() - 1;
     String bytes = "bytes " + range.position() + " to " + last;
-    return path.failure(
-        ErrorCode.UNAVAILABLE, "no replica of " + bytes + " can be read (" + failures() + ')');
+    String problem =
+        hasStoreFailed()
+            ? bytes + " cannot be read from the external store"
+            : "no replica of " + bytes + " can be read";
+    return path.failure(ErrorCode.UNAVAILABLE, problem + " (" + failures() + ')');
   }
 
   /// Cancels the fetch; a waiting thread gets an empty result.

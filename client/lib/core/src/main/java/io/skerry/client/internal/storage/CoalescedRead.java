@@ -57,6 +57,11 @@ public final class CoalescedRead {
     return failures;
   }
 
+  /// See [HedgedRead#hasStoreFailed].
+  public boolean hasStoreFailed() {
+    return hedgedRead.hasStoreFailed();
+  }
+
   /// Returns the unverified blocks of the next range.
   ///
   /// @return empty if the range must be requested separately

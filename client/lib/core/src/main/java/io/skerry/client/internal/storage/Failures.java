@@ -38,6 +38,10 @@ public final class Failures {
     return code == ErrorCode.UNAVAILABLE || code == ErrorCode.BUSY || code == ErrorCode.NOT_SERVING;
   }
 
+  static boolean isOriginFault(ErrorDetail detail) {
+    return detail.getCode() == ErrorCode.ORIGIN_UNAVAILABLE.number();
+  }
+
   static boolean isNodeFault(ErrorDetail detail) {
     return !REQUEST_ERRORS.contains(ErrorCode.ofNumber(detail.getCode()));
   }

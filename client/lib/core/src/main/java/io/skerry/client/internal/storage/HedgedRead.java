@@ -42,6 +42,8 @@ public final class HedgedRead {
   /// Redundant attempts are cancelled only once, because the remaining one may hang.
   private boolean dropped;
 
+  private boolean originFailed;
+
   private HedgedRead(
       BlockRequest request,
       StorageNodeTracker nodes,
@@ -123,6 +125,7 @@ public final class HedgedRead {
         if (finished.isPresent()) {
           running.remove(finished.get());
           unreachable.compareAndSet(false, finished.get().isUnreachable());
+          originFailed |= finished.get().hasOriginFailed();
           return finished;
         }
         if (isExhausted()) {
@@ -226,6 +229,13 @@ public final class HedgedRead {
   /// Returns whether this or a related read failed to reach a node, which may have the data.
   public boolean hasUnreachableNode() {
     return unreachable.get();
+  }
+
+  /// Returns whether the blocks are only in an external store, and that store failed.
+  public boolean hasStoreFailed() {
+    synchronized (lock) {
+      return originFailed && request.members().stream().allMatch(ChunkReplica::isProxy);
+    }
   }
 
   public boolean isCancelled() {

@@ -46,6 +46,7 @@ public final class ReadAttempt
   private Optional<String> failure = Optional.empty();
   private boolean nodeFault;
   private boolean unreachable;
+  private boolean originFailed;
   private boolean complete;
   private long bytes;
   private long progressAt = System.nanoTime();
@@ -143,6 +144,7 @@ public final class ReadAttempt
           recordFirstByte();
         }
         unreachable = ErrorTrailer.detail(cause).map(Failures::isTemporary).orElse(true);
+        originFailed = ErrorTrailer.detail(cause).filter(Failures::isOriginFault).isPresent();
         recordFailure(ErrorTrailer.reason(cause), faulty);
       }
     }
@@ -191,6 +193,13 @@ public final class ReadAttempt
   boolean isUnreachable() {
     synchronized (lock) {
       return unreachable;
+    }
+  }
+
+  /// Returns whether a proxy reported that its origin failed.
+  boolean hasOriginFailed() {
+    synchronized (lock) {
+      return originFailed;
     }
   }
 
