@@ -23,6 +23,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -43,43 +45,49 @@ class SiteCacheTest {
   private LocalCluster cluster;
   private Skerry admin;
 
+  @BeforeEach
+  void start() {
+    ClusterSpec spec = new ClusterSpec(1, 5, 2, "192m").withSetting("placement.groupsPerNode", "1");
+    cluster = LocalCluster.start(spec, directory.resolve("cluster"), this::addCache);
+    admin = cluster.connect("admin");
+    cluster.addWorker("w1");
+  }
+
+  @AfterEach
+  void stop() {
+    admin.close();
+    cluster.close();
+  }
+
   @Test
   void eachByteReachesTheSiteOnce() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 5, 2, "192m").withSetting("placement.groupsPerNode", "1");
-    try (LocalCluster started =
-            LocalCluster.start(spec, directory.resolve("cluster"), this::addCache);
-        Skerry connected = started.connect("admin")) {
-      cluster = started;
-      admin = connected;
-      cluster.addWorker("w1");
-      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      cli.succeed("namespace", "create", "lake", "--sites", "a=3");
-      Contents.write(admin.files(), PATH, CONTENT);
+    CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+    cli.succeed("namespace", "create", "lake", "--sites", "a=3");
+    Contents.write(admin.files(), PATH, CONTENT);
 
-      readAtB(1);
-      assertEquals(List.of(), cacheFiles(), "the site constraint must apply to caches");
+    readAtB(1);
+    assertEquals(List.of(), cacheFiles(), "the site constraint must apply to caches");
 
-      cli.succeed("namespace", "set", "lake", "cache-sites=b");
-      assertFetchedOnce(SITE_A, "skerry_storage_read_bytes_total");
-      for (Path file : cacheFiles()) {
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[100] ^= 1;
-        Files.write(file, bytes);
-      }
-      SITE_B.forEach(this::restart);
-      readAtB(1);
-
-      cli.succeed("namespace", "set", "lake", "erasure-coding=rs-2-1", "erasure-coding-after=1s");
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () ->
-                  admin.cluster().namespaces().stream()
-                      .anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
-      assertFetchedOnce(SITE_B, "skerry_storage_cache_remote_bytes_total");
-
-      readFromStoreWithoutShards(cli);
+    cli.succeed("namespace", "set", "lake", "cache-sites=b");
+    assertFetchedOnce(SITE_A, "skerry_storage_read_bytes_total");
+    for (Path file : cacheFiles()) {
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[100] ^= 1;
+      Files.write(file, bytes);
     }
+    SITE_B.forEach(this::restart);
+    readAtB(1);
+
+    cli.succeed("namespace", "set", "lake", "erasure-coding=rs-2-1", "erasure-coding-after=1s");
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                admin.cluster().namespaces().stream()
+                    .anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
+    assertFetchedOnce(SITE_B, "skerry_storage_cache_remote_bytes_total");
+
+    readFromStoreWithoutShards(cli);
   }
 
   private void readFromStoreWithoutShards(CliRun cli) throws Exception {
