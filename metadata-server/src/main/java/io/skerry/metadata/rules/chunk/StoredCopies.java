@@ -75,9 +75,18 @@ public final class StoredCopies {
 
   private static boolean hasReadableReplica(StateReader state, Chunk chunk) {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
-    for (int node : group.holdersForEpoch(chunk.epoch())) {
-      if (state.get(Node.key(node)).filter(Node::up).isPresent()
-          && state.get(MissingReplica.key(node, group.id(), chunk.id())).isEmpty()) {
+    for (PlacementGroup.Member member : group.members()) {
+      // A member that is being replaced receives no chunks, and is not recorded as missing them.
+      boolean expected =
+          switch (member.state()) {
+            case FULL -> true;
+            case BACKFILLING -> chunk.epoch() >= member.since();
+            case MOVING, LEAVING -> chunk.epoch() < member.since();
+            case SURPLUS -> false;
+          };
+      if (expected
+          && state.get(Node.key(member.node())).filter(Node::up).isPresent()
+          && state.get(MissingReplica.key(member.node(), group.id(), chunk.id())).isEmpty()) {
         return true;
       }
     }

@@ -81,6 +81,19 @@ class StoreRepairTest {
   }
 
   @Test
+  void leavingMemberHoldsOnlyOlderChunks() {
+    PlacementGroup leaving =
+        group.withMembers(
+            List.of(
+                new PlacementGroup.Member(
+                    group.nodes().getFirst(), PlacementGroup.State.LEAVING, group.epoch() + 1)));
+    put(leaving);
+
+    assertFalse(StoredCopies.shouldReadCopy(state, chunk));
+    assertTrue(StoredCopies.shouldReadCopy(state, chunk.withReplicas(leaving)));
+  }
+
+  @Test
   void lastReplicaIsNotLostWithItsNodeUnlessTheCopyIsDamaged() {
     int last = group.nodes().getFirst();
     group.nodes().stream()
