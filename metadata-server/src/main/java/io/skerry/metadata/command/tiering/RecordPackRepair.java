@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -30,12 +31,24 @@ public record RecordPackRepair(
       Set<ChunkId> bad = new TreeSet<>(damaged);
       for (Chunk chunk : StoredCopies.chunksIn(state, pack)) {
         PackRange range = chunk.copyIn(row.get().store()).orElseThrow().range();
-        StoredCopies.update(
-            state, chunk, chunk.withCopy(new StoredCopy(range, bad.contains(chunk.id()))));
+        update(state, chunk, chunk.withCopy(new StoredCopy(range, bad.contains(chunk.id()))));
       }
       Pack.State next = bad.isEmpty() ? Pack.State.STORED : Pack.State.DAMAGED;
       state.put(row.get().withState(next, nowMillis).withContent(content));
     }
     return Outcome.done();
+  }
+
+  /// Ends a recall that has nothing left to fetch, so that the chunk counts as lost instead of
+  /// holding up backups. Any replica that a node does have stays until a copy is sound again.
+  private void update(Overlay state, Chunk before, Chunk after) {
+    if (after.hasReplicas()
+        && after.intactCopies().isEmpty()
+        && StoredCopies.isOnlyInStores(state, after)) {
+      StoredCopies.update(state, before, after.asExternal());
+      GarbageRows.discard(state, after, nowMillis + state.leases().ttlMillis());
+    } else {
+      StoredCopies.update(state, before, after);
+    }
   }
 }

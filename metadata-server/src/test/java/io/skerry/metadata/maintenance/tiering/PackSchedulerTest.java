@@ -8,13 +8,19 @@ import io.skerry.metadata.command.backup.ImportBackups;
 import io.skerry.metadata.command.tiering.BeginPack;
 import io.skerry.metadata.command.tiering.CommitPack;
 import io.skerry.metadata.command.tiering.EvictChunks;
+import io.skerry.metadata.command.tiering.RecallChunks;
+import io.skerry.metadata.command.tiering.RecordPackRepair;
+import io.skerry.metadata.maintenance.repair.NodeTasks;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.metadata.query.StoreBacklog;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
@@ -147,6 +153,32 @@ class PackSchedulerTest {
     importBackup(10, new Backup(2, now, 0, "", true));
     work();
     assertEquals(3, evicted());
+  }
+
+  @Test
+  void aRecallOfADamagedCopyEndsUntilTheCopyReturns() {
+    enableTiering(Duration.ZERO);
+    write(1, 1_000);
+    now += MINUTE;
+    work();
+    Pack pack = fixture.store().all(Pack.class).getFirst();
+    List<ChunkId> chunks = fixture.store().all(Chunk.class).stream().map(Chunk::id).toList();
+    fixture.runOk(new RecallChunks(now, chunks));
+    assertEquals(Optional.empty(), new ReplicaRestorer().next(fixture.store(), now));
+    change(state -> state.delete(Garbage.key(chunks.getFirst())));
+    fixture.runOk(new ReplicaRestorer().next(fixture.store(), now).orElseThrow());
+    assertEquals(0, evicted());
+
+    fixture.runOk(new RecordPackRepair(now, pack.id(), pack.content(), chunks));
+    assertEquals(0, StoreBacklog.of(fixture.store(), COLD.id(), _ -> true).chunks());
+    assertEquals(List.of(), fixture.store().all(MissingReplica.class));
+    int node = fixture.store().all(Garbage.class).getFirst().nodes().getFirst();
+    assertEquals(
+        List.of(), new NodeTasks().deletes(fixture.store(), node, now + MINUTE, _ -> false));
+
+    fixture.runOk(new RecordPackRepair(now, pack.id(), pack.content(), List.of()));
+    assertEquals(
+        1, new NodeTasks().deletes(fixture.store(), node, now + MINUTE, _ -> false).size());
   }
 
   @Test
