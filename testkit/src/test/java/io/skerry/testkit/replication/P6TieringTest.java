@@ -105,10 +105,13 @@ class P6TieringTest {
                     .anyMatch(it -> it.erasureCodedBytes() == 12 << 20));
   }
 
-  /// One pack is deleted and the other corrupted between upload and eviction.
+  /// A node is down during the upload. Then one pack is deleted, and the other corrupted.
   private void evictDespiteDamage() throws IOException {
+    cluster.stop("s1");
     set("store", "cold", "keep-local", "1h");
-    eventually().until(() -> packs().size() == 2);
+    eventually()
+        .until(() -> packBytes() > (9 << 20) + SMALL_FILES * 100_000 && packs().size() == 2);
+    cluster.restart("s1");
     List<Path> packs = packs();
     byte[] first = Files.readAllBytes(packs.getFirst());
     byte[] second = Files.readAllBytes(packs.getLast());

@@ -165,12 +165,11 @@ final class PackTasks {
         .or(() -> view.get(Garbage.key(chunk.id())).map(Garbage::pg))
         .flatMap(pg -> grant(view, chunk.id(), pg, caller, groups))
         .ifPresent(source::setReplicas);
-    chunk.shardSet().ifPresent(it -> source.setParityShards(it.scheme().parity()));
-    ErasureCodedChunks.shards(view, chunk).stream()
-        .limit(chunk.shardSet().map(it -> it.scheme().data()).orElse(0))
+    chunk.shardSet().ifPresent(it -> source.setDataShards(it.scheme().data()));
+    ErasureCodedChunks.shards(view, chunk)
         .forEach(
             shard ->
-                source.addDataShards(
+                source.addShards(
                     grant(view, shard.id(), shard.pg(), caller, groups).orElseThrow()));
     chunk.copies().forEach(copy -> source.addCopies(PackMessages.toProto(copy.range())));
     return source.build();

@@ -19,7 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /// Erasure-codes a chunk. Reads its encrypted blocks (the task carries no key), uploads the shards,
@@ -67,8 +68,10 @@ final class ErasureCodingTask {
     }
     try {
       List<List<byte[]>> shards = readDataShards();
+      SortedMap<Integer, List<byte[]>> data = new TreeMap<>();
+      shards.forEach(shard -> data.put(data.size(), shard));
       for (int i = scheme.data(); i < scheme.shards(); i++) {
-        shards.add(computeParity(shards, i));
+        shards.add(computeShard(scheme, data, i, scheme.blocksIn(blocks, i)));
       }
       return CommitShardsRequest.newBuilder()
           .setChunk(task.getSource().getChunk())
@@ -100,22 +103,29 @@ final class ErasureCodingTask {
     return shards;
   }
 
-  private List<byte[]> computeParity(List<List<byte[]>> data, int shard) {
-    StripeRow row = new StripeRow(scheme, shard, IntStream.range(0, scheme.data()).toArray());
-    List<byte[]> parity = new ArrayList<>();
-    for (int i = 0; i < scheme.blocksIn(blocks, shard); i++) {
+  /// Computes the first `count` blocks of a shard.
+  ///
+  /// @param sources as many other shards as the scheme has data shards, by index
+  /// @throws IllegalArgumentException if they do not belong together
+  static List<byte[]> computeShard(
+      ErasureScheme scheme, SortedMap<Integer, List<byte[]>> sources, int shard, int count) {
+    StripeRow row =
+        new StripeRow(
+            scheme, shard, sources.keySet().stream().mapToInt(Integer::intValue).toArray());
+    List<byte[]> computed = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
       int blockIndex = i;
       ByteBuffer[] parts =
-          data.stream()
-              .limit(scheme.data())
+          sources.values().stream()
               .map(
                   part ->
                       ByteBuffer.wrap(
                           blockIndex < part.size() ? part.get(blockIndex) : new byte[0]))
               .toArray(ByteBuffer[]::new);
-      parity.add(row.block(parts).orElseThrow());
+      computed.add(
+          row.block(parts).orElseThrow(() -> new IllegalArgumentException("a block is missing")));
     }
-    return parity;
+    return computed;
   }
 
   /// Uploads all shards concurrently and verifies them by reading them back.

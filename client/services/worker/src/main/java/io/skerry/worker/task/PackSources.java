@@ -21,6 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Reads the chunks of a pack task from replicas, shards or external stores, and verifies them
@@ -61,7 +63,7 @@ final class PackSources {
           new CiphertextReader.Expected(blocks, task.getBlockBytes(), chunk.getCiphertextDigest());
       local = reader.readAuthentic(locate(chunk.getReplicas()), expected, failures);
     }
-    if (local.isEmpty() && chunk.getDataShardsCount() > 0) {
+    if (local.isEmpty() && chunk.getShardsCount() > 0) {
       local = readShards(chunk, failures);
     }
     if (local.isPresent()) {
@@ -77,33 +79,42 @@ final class PackSources {
     return LocatedChunk.of(List.of(grant), task.getNodesList()).getFirst();
   }
 
-  /// The data shards hold the chunk's blocks unmodified. A missing one has to be rebuilt first.
+  /// Concatenates the data shards, and reconstructs those that cannot be read.
   private Optional<List<byte[]>> readShards(PackSource chunk, List<String> failures)
       throws InterruptedException {
-    ErasureScheme scheme = new ErasureScheme(chunk.getDataShardsCount(), chunk.getParityShards());
+    ErasureScheme scheme =
+        new ErasureScheme(chunk.getDataShards(), chunk.getShardsCount() - chunk.getDataShards());
     int total = BlockLayout.blocks(chunk.getLength(), task.getBlockBytes());
     int blockBytes = ErasureScheme.shardBlockBytes(task.getBlockBytes());
-    List<byte[]> blocks = new ArrayList<>();
-    for (int i = 0; i < scheme.data(); i++) {
-      var shard =
-          new CiphertextReader.Expected(
-              scheme.firstBlock(total, i + 1) - scheme.firstBlock(total, i),
-              blockBytes,
-              ByteString.EMPTY);
-      Optional<List<byte[]>> part =
-          reader.readUnverified(
-              locate(chunk.getDataShards(i)).members(), shard, List.of(), failures);
-      if (part.isEmpty()) {
-        return Optional.empty();
-      }
-      blocks.addAll(part.get());
+    SortedMap<Integer, List<byte[]>> shards = new TreeMap<>();
+    for (int i = 0; i < scheme.shards() && shards.size() < scheme.data(); i++) {
+      int index = i;
+      var expected =
+          new CiphertextReader.Expected(scheme.blocksIn(total, i), blockBytes, ByteString.EMPTY);
+      reader
+          .readUnverified(locate(chunk.getShards(i)).members(), expected, List.of(), failures)
+          .ifPresent(blocks -> shards.put(index, blocks));
     }
-    if (!CiphertextReader.digest(blocks, task.getBlockBytes())
-        .equals(chunk.getCiphertextDigest())) {
-      failures.add("the shards do not match the digest");
+    if (shards.size() < scheme.data()) {
       return Optional.empty();
     }
-    return Optional.of(blocks);
+    try {
+      List<byte[]> blocks = new ArrayList<>();
+      for (int i = 0; i < scheme.data(); i++) {
+        blocks.addAll(
+            shards.containsKey(i)
+                ? shards.get(i)
+                : ErasureCodingTask.computeShard(scheme, shards, i, scheme.blocksIn(total, i)));
+      }
+      if (CiphertextReader.digest(blocks, task.getBlockBytes())
+          .equals(chunk.getCiphertextDigest())) {
+        return Optional.of(blocks);
+      }
+      failures.add("the shards do not match the digest");
+    } catch (IllegalArgumentException e) {
+      failures.add("the shards are inconsistent: " + e.getMessage());
+    }
+    return Optional.empty();
   }
 
   private Optional<List<ByteBuffer>> readCopy(
