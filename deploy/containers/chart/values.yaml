@@ -23,6 +23,9 @@ topologyKey: kubernetes.io/hostname
 # Pods whose servers have been removed with skerry node remove. Lowering a replica count requires listing them.
 removedPods: []
 
+# A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, for S3 stores.
+storeSecret: ""
+
 javaOptions: ""
 # The pause between two pods in a rolling update, in which a server catches up.
 minReadySeconds: 30

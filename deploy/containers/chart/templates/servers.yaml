@@ -106,6 +106,10 @@ spec:
           {{- include "skerry.container" . | nindent 10 }}
           {{- include "skerry.resources" . | nindent 10 }}
           args: [server, {{ $role }}, --config, /var/lib/skerry/conf/{{ $role }}.yaml]
+          {{- with .Values.storeSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           env:
             - {name: SKERRY_SERVER_HEAP, value: {{ int $server.heapMiB }}m}
             - {name: SKERRY_SERVER_OPTS, value: {{ quote .Values.javaOptions }}}

@@ -1,0 +1,110 @@
+package io.skerry.testkit.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.store.ObjectStores;
+import io.skerry.store.StoreInfo;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.store.StoreProxy.Fault;
+import io.skerry.testkit.support.CliRun;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `skerry store` against an S3 server and a directory.
+@Tag("e2e")
+@Requires(Requires.Feature.MINIO)
+class StoreCommandsTest {
+  private static final String URL = "s3://" + Minio.BUCKET + "/prod";
+
+  @TempDir Path dir;
+  private CliRun cli;
+
+  @Test
+  void addExplainsWhatIsWrongAndRemoveLeavesNothing() throws IOException {
+    try (Minio minio = new Minio(dir.resolve("minio"));
+        StoreProxy proxy = new StoreProxy(minio.port());
+        LocalCluster cluster =
+            LocalCluster.start(
+                new ClusterSpec(1, 1, 1, "256m"),
+                Files.createDirectory(dir.resolve("cluster")),
+                server -> {
+                  if (server.name().equals("s1")) {
+                    server.configure("storeCredentials", dir.resolve("s1").toString());
+                  }
+                })) {
+      cli = CliRun.of(cluster, dir.resolve("home"), List.of("admin"));
+      Path credentials = dir.resolve("cluster/keys/store-credentials");
+      String endpoint = "--endpoint=" + proxy.endpoint();
+      String wrong = Minio.credentials("default").replace(Minio.SECRET_KEY, "wrong-secret");
+
+      Files.writeString(credentials, wrong);
+      assertRefused("the secret key is wrong", "add", "cold", URL, endpoint);
+      Files.writeString(credentials, Minio.credentials("cold"));
+      explainsWrongLocations(cluster, endpoint);
+      proxy.setFault(Fault.READ_ONLY);
+      assertRefused("need the permission s3:PutObject", "add", "cold", URL, endpoint);
+      proxy.setFault(Fault.NONE);
+      Files.writeString(dir.resolve("s1"), wrong);
+      assertRefused("storage/s1 cannot use store cold", "add", "cold", URL, endpoint);
+      assertEquals("[]", cli.succeed("store", "list", "--json"));
+
+      Files.writeString(dir.resolve("s1"), Minio.credentials("default"));
+      assertTrue(cli.succeed("store", "add", "cold", URL, endpoint).startsWith("added store cold"));
+      assertTrue(cli.succeed("store", "show", "cold").contains("storage/s1: ok"));
+      assertRefused("already exists", "add", "cold", URL + "2", endpoint);
+      assertRefused("same location", "add", "twin", URL, "--endpoint=" + minio.endpoint());
+      removesOnlyUnusedStores();
+      StoreInfo location = StoreInfo.ofUrl(URL, minio.endpoint(), "");
+      assertEquals(List.of(), ObjectStores.clusters(location, Optional.of(credentials)));
+    }
+  }
+
+  private void explainsWrongLocations(LocalCluster cluster, String endpoint) {
+    assertRefused("bucket missing does not exist", "add", "cold", "s3://missing", endpoint);
+    assertRefused(
+        "cannot connect to http://127.0.0.1:1",
+        "add",
+        "cold",
+        URL,
+        "--endpoint=http://127.0.0.1:1");
+    assertRefused(
+        "address of an S3 API",
+        "add",
+        "cold",
+        URL,
+        "--endpoint=http://" + cluster.statusAddress("m1"));
+    assertRefused("must not contain credentials", "add", "cold", "s3://key:secret@bucket");
+    assertRefused("would be lost with it", "add", "nas", "file:" + dir.resolve("cluster/backup"));
+  }
+
+  private void removesOnlyUnusedStores() {
+    CliRun.Result added = cli.run(List.of("store", "add", "nas", "file:" + dir.resolve("nas")));
+    assertTrue(added.exitCode() == 0 && added.err().contains("same file system"), added.toString());
+    assertEquals(3, cli.succeed("store", "list").lines().count());
+    cli.succeed("namespace", "create", "lake", "store=cold", "replicas=1");
+    assertRefused("skerry namespace set lake store=none", "remove", "cold", "--force");
+    cli.succeed("namespace", "set", "lake", "store=none");
+    cli.succeed("store", "remove", "cold");
+    assertRefused("no such store", "show", "cold");
+  }
+
+  private void assertRefused(String explanation, String... arguments) {
+    CliRun.Result result =
+        cli.run(Stream.concat(Stream.of("store"), Stream.of(arguments)).toList());
+    assertNotEquals(0, result.exitCode(), result.toString());
+    assertTrue(result.err().contains(explanation), result.err());
+    System.out.println("DEBUG " + result);
+  }
+}
