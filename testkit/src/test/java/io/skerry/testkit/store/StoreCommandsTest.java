@@ -37,7 +37,7 @@ class StoreCommandsTest {
         StoreProxy proxy = new StoreProxy(minio.port());
         LocalCluster cluster =
             LocalCluster.start(
-                new ClusterSpec(1, 1, 1, "256m"),
+                new ClusterSpec(1, 3, 1, "256m"),
                 Files.createDirectory(dir.resolve("cluster")),
                 server -> {
                   if (server.name().equals("s1")) {
