@@ -141,6 +141,9 @@ final class RegisteredStore implements ObjectStore {
   private synchronized void record(Optional<StoreException> refusal) {
     Optional<Kind> before = check.flatMap(Check::refusal).map(StoreException::kind);
     check = Optional.of(new Check(System.nanoTime(), refusal));
+    if (before.isPresent() && refusal.isEmpty()) {
+      failure = Optional.empty(); // it was part of the outage that has ended
+    }
     if (!before.equals(refusal.map(StoreException::kind))) {
       refusal.ifPresentOrElse(
           it -> LOG.atWarn().addKeyValue("error", it.getMessage()).log("store is not writable"),
@@ -178,10 +181,6 @@ final class RegisteredStore implements ObjectStore {
     failure = Optional.of(new Failure(System.nanoTime(), message));
   }
 
-  void reportSuccess() {
-    failure = Optional.empty();
-  }
-
   @Override
   public String put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     return write(store -> store.put(key, data, length, overwrite));
@@ -200,7 +199,7 @@ final class RegisteredStore implements ObjectStore {
     requireWritable();
     try {
       T result = request.run(backend());
-      reportSuccess();
+      failure = Optional.empty();
       return result;
     } catch (StoreException e) {
       if (e.kind() != Kind.EXISTS && !Thread.currentThread().isInterrupted()) {
@@ -246,7 +245,9 @@ final class RegisteredStore implements ObjectStore {
       if (e.kind() == Kind.NOT_FOUND) {
         requireMarker();
       }
-      suspect |= !e.isDamage();
+      if (!e.isDamage()) {
+        suspect = true;
+      }
       throw e;
     }
   }

@@ -32,7 +32,7 @@ public final class StoreRegistry implements AutoCloseable {
 
   /// Sets the stores and this cluster's incarnation. Does not block.
   public synchronized void update(List<StoreInfo> current, long incarnation) {
-    for (RegisteredStore store : stores.values()) {
+    for (RegisteredStore store : List.copyOf(stores.values())) {
       if (current.stream().noneMatch(it -> store.matches(it, incarnation))) {
         stores.remove(store.info().id());
         store.stop();
@@ -87,15 +87,10 @@ public final class StoreRegistry implements AutoCloseable {
     store(id).takeOwnership();
   }
 
-  /// Reports a failed task in the status for five minutes. Failed writes and deletions are reported
-  /// without this call.
+  /// Reports a failed task in the status, until a write succeeds or five minutes have passed.
+  /// Failed writes and deletions are reported without this call.
   public void reportFailure(int id, String message) {
     Optional.ofNullable(stores.get(id)).ifPresent(store -> store.reportFailure(message));
-  }
-
-  /// Withdraws a reported failure, as a successful write or deletion does.
-  public void reportSuccess(int id) {
-    Optional.ofNullable(stores.get(id)).ifPresent(RegisteredStore::reportSuccess);
   }
 
   /// Returns the status of each store whose marker has been checked. Does not block.

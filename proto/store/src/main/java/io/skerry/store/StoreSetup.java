@@ -108,7 +108,7 @@ public record StoreSetup(
           ? List.of(
               directory
                   + " is on the same file system as the server's data, so one disk failure would"
-                  + " destroy both; if it should be another disk or a NAS, check that it is mounted")
+                  + " destroy both; check that the other disk or the NAS is mounted")
           : List.of();
     } catch (StoreException e) {
       throw e;

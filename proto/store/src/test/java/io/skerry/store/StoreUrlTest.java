@@ -38,7 +38,7 @@ class StoreUrlTest {
       })
   void rejectsUrlsWithoutQuotingThem(String url) {
     var failure = assertThrows(IllegalArgumentException.class, () -> StoreUrl.parse(url));
-    assertFalse(failure.getMessage().contains("secret"), failure.getMessage());
+    assertFalse(String.valueOf(failure.getMessage()).contains("secret"), failure.getMessage());
   }
 
   @Test

@@ -1,11 +1,9 @@
 package io.skerry.testkit.store;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// An HTTP proxy on loopback that counts the requests to an S3 server and injects faults. It uses
-/// only the JDK, so that the checks can run its source. Thread-safe.
+/// only the JDK, so that the checks can compile it alone. Thread-safe.
 public final class StoreProxy implements AutoCloseable {
   private static final Pattern CONTENT_LENGTH = Pattern.compile("(?im)^content-length: *(\\d+)");
 
@@ -56,20 +54,6 @@ public final class StoreProxy implements AutoCloseable {
     this.target = target;
     this.listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().name("store-proxy").start(this::accept);
-  }
-
-  /// Takes the target port, and prints the endpoint. Then sets each fault that is named on standard
-  /// input, and prints the three counts.
-  public static void main(String[] arguments) throws IOException {
-    try (StoreProxy proxy = new StoreProxy(Integer.parseInt(arguments[0]));
-        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-      System.out.println(proxy.endpoint());
-      for (String line = input.readLine(); line != null; line = input.readLine()) {
-        proxy.setFault(Fault.valueOf(line));
-        Counts now = proxy.counts();
-        System.out.println(now.puts() + " " + now.uploadedBytes() + " " + now.downloadedBytes());
-      }
-    }
   }
 
   public String endpoint() {

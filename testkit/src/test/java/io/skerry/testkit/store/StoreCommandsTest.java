@@ -51,7 +51,7 @@ class StoreCommandsTest {
 
       Files.writeString(credentials, wrong);
       assertRefused("the secret key is wrong", "add", "cold", URL, endpoint);
-      Files.writeString(credentials, Minio.credentials("cold"));
+      Files.writeString(credentials, Minio.credentials("default"));
       explainsWrongLocations(cluster, endpoint);
       proxy.setFault(Fault.READ_ONLY);
       assertRefused("need the permission s3:PutObject", "add", "cold", URL, endpoint);
@@ -105,6 +105,5 @@ class StoreCommandsTest {
         cli.run(Stream.concat(Stream.of("store"), Stream.of(arguments)).toList());
     assertNotEquals(0, result.exitCode(), result.toString());
     assertTrue(result.err().contains(explanation), result.err());
-    System.out.println("DEBUG " + result);
   }
 }

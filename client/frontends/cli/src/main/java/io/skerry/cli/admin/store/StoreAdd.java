@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
           + " data. The bucket must exist; a directory must have the same path on all servers.",
       "",
       "The servers, not this command, need the S3 credentials: in their environment, or in a file"
-          + " in the format of ~/.aws/credentials. That file is conf/store-credentials on each server,"
-          + " or keys/store-credentials on a standalone server or local cluster."
+          + " in the format of ~/.aws/credentials. That file is conf/store-credentials on each"
+          + " server, or keys/store-credentials on a standalone server or local cluster."
     },
     footer = {
       "  skerry --as admin store add cold s3://acme-skerry/prod",

@@ -47,7 +47,8 @@ public final class StoreShow extends AdminCommand {
     }
     if (store.state() == StoreSummary.State.READ_ONLY) {
       printLine(
-          "Another incarnation of this cluster owns the store. A restored cluster takes it over with: skerry backup finalize-restore");
+          "Another incarnation of this cluster owns the store. A restored cluster takes it over"
+              + " with: skerry backup finalize-restore");
     }
   }
 }
