@@ -93,9 +93,9 @@ class StoreCommandsTest {
     CliRun.Result added = cli.run(List.of("store", "add", "nas", "file:" + dir.resolve("nas")));
     assertTrue(added.exitCode() == 0 && added.err().contains("same file system"), added.toString());
     assertEquals(3, cli.succeed("store", "list").lines().count());
-    cli.succeed("namespace", "create", "lake", "store=cold", "replicas=1");
-    assertRefused("skerry namespace set lake store=none", "remove", "cold", "--force");
-    cli.succeed("namespace", "set", "lake", "store=none");
+    cli.succeed("namespace", "set", "demo", "store=cold");
+    assertRefused("skerry namespace set demo store=none", "remove", "cold", "--force");
+    cli.succeed("namespace", "set", "demo", "store=none");
     cli.succeed("store", "remove", "cold");
     assertRefused("no such store", "show", "cold");
   }
