@@ -6,19 +6,17 @@ import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
-import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
 /// What a check of the external stores found that the metadata does not record. Thread-safe.
 public final class CopyFindings {
-  private final Set<ChunkId> missingPacks = ConcurrentHashMap.newKeySet();
-  private final Set<PackRange> corruptCopies = ConcurrentHashMap.newKeySet();
-  private final Set<Integer> unavailableStores = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkId> missingPacks = new LinkedHashSet<>();
+  private final Set<PackRange> corruptCopies = new LinkedHashSet<>();
+  private final Set<Integer> unavailableStores = new LinkedHashSet<>();
   private final IntFunction<String> storeNames;
 
   public CopyFindings(IntFunction<String> storeNames) {
@@ -36,35 +34,23 @@ public final class CopyFindings {
         .toList();
   }
 
-  public void addMissing(Pack pack) {
+  public synchronized void addMissing(Pack pack) {
     missingPacks.add(pack.id());
   }
 
-  /// Records which of the chunks are corrupt in the object of a pack.
-  public void addCorrupt(Pack pack, byte[] object, List<Chunk> chunks, int blockBytes) {
-    for (Chunk chunk : chunks) {
-      PackRange range = chunk.copyIn(pack.store()).orElseThrow().range();
-      if (range.end() > object.length
-          || PackFormat.blocks(
-                  ByteBuffer.wrap(object, range.offset(), range.length()),
-                  chunk.id(),
-                  chunk.length(),
-                  blockBytes)
-              .isEmpty()) {
-        corruptCopies.add(range);
-      }
-    }
+  public synchronized void addCorrupt(PackRange copy) {
+    corruptCopies.add(copy);
   }
 
-  public void addUnavailable(int store) {
+  public synchronized void addUnavailable(int store) {
     unavailableStores.add(store);
   }
 
-  public boolean isUnavailable(int store) {
+  public synchronized boolean isUnavailable(int store) {
     return unavailableStores.contains(store);
   }
 
-  boolean isDamaged(StoredCopy copy) {
+  synchronized boolean isDamaged(StoredCopy copy) {
     return copy.damaged()
         || missingPacks.contains(copy.pack())
         || corruptCopies.contains(copy.range());

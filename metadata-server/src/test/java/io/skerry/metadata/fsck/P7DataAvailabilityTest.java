@@ -29,9 +29,7 @@ import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.state.Change;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +42,6 @@ class P7DataAvailabilityTest {
   private static final FsckFinding UNAVAILABLE =
       new FsckFinding("/demo/d/f", "2000 bytes are unavailable, stored on s1, s2, s3");
   private static final String DAMAGED = "2000 bytes are missing or corrupt in store cold";
-  private static final int BLOCK_BYTES = 65_536;
   private static final Pack PACK =
       new Pack(new ChunkId(1, 999), 1, 1, Pack.State.STORED, Pack.Content.NONE, 0, 0);
 
@@ -132,14 +129,9 @@ class P7DataAvailabilityTest {
     assertEquals(List.of(), fsckWithout(1, 2, 3));
   }
 
-  /// Copies the chunk to a pack and returns its object.
-  private byte[] copyToStore() {
-    ByteBuffer object = ByteBuffer.allocate(PackFormat.maxEntryBytes(2_000, BLOCK_BYTES));
-    int encrypted = object.capacity() - PackFormat.headerBytes(1);
-    PackFormat.write(object, id, List.of(ByteBuffer.allocate(encrypted)));
+  private void copyToStore() {
     put(PACK);
-    put(chunk().withCopy(new StoredCopy(new PackRange(1, PACK.id(), 0, object.capacity()), false)));
-    return object.array();
+    put(chunk().withCopy(new StoredCopy(new PackRange(1, PACK.id(), 0, 2_100), false)));
   }
 
   @Test
@@ -159,9 +151,8 @@ class P7DataAvailabilityTest {
 
   @Test
   void externalChunkIsReportedIfItsStoreIsUnavailableOrItsEntryCorrupt() {
-    byte[] object = copyToStore();
+    copyToStore();
     put(chunk().asExternal());
-    copies.addCorrupt(PACK, object, List.of(chunk()), BLOCK_BYTES);
     assertEquals(List.of(), fsckWithout());
 
     copies.addUnavailable(1);
@@ -169,8 +160,7 @@ class P7DataAvailabilityTest {
         List.of(new FsckFinding("/demo/d/f", "2000 bytes are in store cold, which is unavailable")),
         fsckWithout());
 
-    object[object.length - 1]++;
-    copies.addCorrupt(PACK, object, List.of(chunk()), BLOCK_BYTES);
+    copies.addCorrupt(chunk().intactCopies().getFirst());
     assertEquals(List.of(new FsckFinding("/demo/d/f", DAMAGED)), fsckWithout());
   }
 

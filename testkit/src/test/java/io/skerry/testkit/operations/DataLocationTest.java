@@ -67,24 +67,31 @@ class DataLocationTest {
         assertPrints(cli, "namespace show data", "100 KiB local, 100 KiB not local");
         assertPrints(cli, "fsck", "0 problems");
 
-        deletePacks();
-        List<FsckFinding> findings = new ArrayList<>();
-        admin.cluster().fsckData(List.of(), findings::add);
-        assertEquals(
-            List.of(
-                new FsckFinding("/data/old", "102400 bytes are missing or corrupt in store cold")),
-            findings);
+        for (Path pack : packs()) {
+          Files.write(pack, new byte[(int) Files.size(pack)]);
+        }
+        assertOnlyOldFileIsLost(admin);
+        for (Path pack : packs()) {
+          Files.delete(pack);
+        }
+        assertOnlyOldFileIsLost(admin);
         assertArrayEquals(CONTENT, Contents.read(admin.files(), "/data/needed/file"));
       }
     }
   }
 
-  private void deletePacks() throws IOException {
+  private List<Path> packs() throws IOException {
     try (Stream<Path> files = Files.walk(store)) {
-      for (Path pack : files.filter(it -> it.toString().contains("/packs/")).toList()) {
-        Files.delete(pack);
-      }
+      return files.filter(it -> it.toString().contains("/packs/")).toList();
     }
+  }
+
+  private static void assertOnlyOldFileIsLost(Skerry admin) throws IOException {
+    List<FsckFinding> findings = new ArrayList<>();
+    admin.cluster().fsckData(List.of(), findings::add);
+    assertEquals(
+        List.of(new FsckFinding("/data/old", "102400 bytes are missing or corrupt in store cold")),
+        findings);
   }
 
   private static void assertPrints(CliRun cli, String command, String text) {

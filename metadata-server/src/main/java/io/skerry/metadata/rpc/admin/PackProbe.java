@@ -8,11 +8,14 @@ import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.PackFormat;
+import io.skerry.proto.types.PackRange;
 import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,7 +99,7 @@ final class PackProbe {
             .ifPresent(findings::addMissing);
       } else if (pack.state() != Pack.State.STORED || !matches(object.get(), pack.content())) {
         synchronized (downloadLock) {
-          findings.addCorrupt(pack, store.get(key), chunks, blockBytes);
+          checkEntries(pack, store.get(key), chunks, blockBytes);
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -104,6 +107,21 @@ final class PackProbe {
       findings.addUnavailable(pack.store());
     } finally {
       requests.release();
+    }
+  }
+
+  private void checkEntries(Pack pack, byte[] object, List<Chunk> chunks, int blockBytes) {
+    for (Chunk chunk : chunks) {
+      PackRange range = chunk.copyIn(pack.store()).orElseThrow().range();
+      if (range.end() > object.length
+          || PackFormat.blocks(
+                  ByteBuffer.wrap(object, range.offset(), range.length()),
+                  chunk.id(),
+                  chunk.length(),
+                  blockBytes)
+              .isEmpty()) {
+        findings.addCorrupt(range);
+      }
     }
   }
 
