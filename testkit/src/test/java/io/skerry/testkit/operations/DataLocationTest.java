@@ -43,6 +43,11 @@ class DataLocationTest {
     var options =
         new StandaloneDirectory.Options(Optional.empty(), Optional.of(0), Optional.empty(), false);
     try (StandaloneServer server = new StandaloneServer(new LocalLayout(dir), options, _ -> {})) {
+      // A recall waits until the evicted replicas have been deleted, which takes one lease.
+      Path config = new LocalLayout(dir).config(server.metadataNode());
+      Files.writeString(
+          config,
+          Files.readString(config).replaceFirst("(?m)^openFileLease:.*", "openFileLease: 2s"));
       server.start();
       LocalClusterFile file = new LocalClusterFile(dir);
       file.trust(new ProcessEnvironment(Map.of(), home, home));
