@@ -62,7 +62,7 @@ class P1StoreBackupTest {
       assertTrue(added <= FILES * FILE_BYTES * 0.03, added + " bytes");
 
       verifyAndRepair(cli);
-      supersede(backups);
+      supersedeWhileFilesChange(backups, admin.files());
     }
   }
 
@@ -88,14 +88,20 @@ class P1StoreBackupTest {
     assertTrue(Files.exists(pack));
   }
 
-  private void supersede(Backups backups) throws IOException {
+  private void supersedeWhileFilesChange(Backups backups, FileSystem files) throws IOException {
     backups.release(1);
     backups.release(2);
     backups.release(3);
     backups.setSchedule(new BackupSchedule(Duration.ofSeconds(1), 1, Optional.of("cold")));
     await()
         .atMost(TIMEOUT)
-        .until(() -> backups.list().stream().anyMatch(it -> it.complete() && it.id() > 4));
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              files.delete("/demo/file-0");
+              Contents.write(files, "/demo/file-0", Contents.of(0, FILE_BYTES));
+              return backups.list().stream().anyMatch(it -> it.complete() && it.id() > 4);
+            });
     backups.setSchedule(BackupSchedule.OFF);
     List<BackupStatus> retained = backups.list();
     assertEquals(1, retained.size(), retained::toString);

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
     header = "Back up everything to a store, or only the metadata to a file.",
     description = {
       "With --store, the backup contains all files, snapshots, versions, users and permissions."
-          + " Only data that the store lacks is uploaded. Interrupting the command does not stop the"
-          + " backup.",
+          + " Only data that the store lacks is uploaded. Interrupting the command does not stop"
+          + " the backup.",
       "A backup FILE contains no file data, and is useless if the storage nodes are lost. Both"
           + " kinds are encrypted, and restoring them requires the cluster's master key."
     },
