@@ -62,13 +62,21 @@ public record BackupOverview(
     return rows.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  /// Returns the first name such as `s1` or `w1` that a new node can take. A name that had a
-  /// certificate revoked is never chosen, because that certificate would be valid again.
+  /// Returns the first name such as `s1` or `w1` that a new node can take. An old node's
+  /// certificate stays valid if its name is reused. This is allowed only for the nodes of a
+  /// standalone server, which are lost with it, and only if none of their certificates was revoked.
   public String reusableName(Role role) {
     Set<String> reserved = new HashSet<>();
+    boolean standalone =
+        nodes.stream().filter(it -> it.role() == Role.STORAGE && !it.isRemoved()).count() == 1;
     peers.forEach(peer -> reserved.add(peer.name()));
     nodes.stream()
-        .filter(node -> node.role() != role || node.isRemoved() || node.revokedAtMillis() != 0)
+        .filter(
+            node ->
+                !standalone
+                    || node.role() != role
+                    || node.isRemoved()
+                    || node.revokedAtMillis() != 0)
         .forEach(node -> reserved.add(node.name()));
     return Stream.iterate(1, number -> number + 1)
         .map(number -> role.label().substring(0, 1) + number)

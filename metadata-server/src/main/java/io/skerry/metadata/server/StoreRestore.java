@@ -75,7 +75,12 @@ final class StoreRestore {
                   "storageName", backup.overview().reusableName(Role.STORAGE),
                   "workerName", backup.overview().reusableName(Role.WORKER)));
     } catch (IOException | KeyServiceException e) {
-      throw ClusterRestore.failure(e);
+      boolean denied =
+          e instanceof StoreException store && store.kind() == StoreException.Kind.DENIED;
+      throw ClusterRestore.failure(
+          denied && spec.url().startsWith("s3:")
+              ? new IOException(e.getMessage() + "; --credentials FILE sets the credentials", e)
+              : e);
     }
   }
 

@@ -112,17 +112,18 @@ class StoreRestoredRowsTest {
   }
 
   @Test
-  void nameWithRevokedCertificateIsNotReused() {
-    List<Node> nodes =
-        List.of(
-            storage("s1").revokedAt(1),
-            storage("s2").withAdminState(Node.AdminState.REMOVED),
-            storage("s4"),
-            storage("w1"));
+  void onlyUnrevokedNamesOfStandaloneServersAreReused() {
+    Node removed = storage("s1").withAdminState(Node.AdminState.REMOVED);
+    assertEquals("s1", reusableName(storage("s1")));
+    assertEquals("s2", reusableName(storage("s1").revokedAt(1)));
+    assertEquals("s2", reusableName(removed, storage("s2")));
+    assertEquals("s4", reusableName(storage("s1"), storage("s2")));
+  }
+
+  private static String reusableName(Node... nodes) {
     Peer peer = new Peer("s3", new Node.Location("a", "r1"), "h:1", "h:2", Peer.State.SERVING);
-    var overview = new BackupOverview(STORE, List.of(peer), nodes, List.of());
-    assertEquals("s4", overview.reusableName(Role.STORAGE));
-    assertEquals("w2", overview.reusableName(Role.WORKER));
+    return new BackupOverview(STORE, List.of(peer), List.of(nodes), List.of())
+        .reusableName(Role.STORAGE);
   }
 
   private static Node storage(String name) {

@@ -12,6 +12,7 @@ import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
 import io.skerry.provision.PidFile;
+import io.skerry.provision.local.LocalLayout;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -218,7 +219,13 @@ public final class Connections {
         LocalClusterFile.of(context.processEnvironment())
             .orElseThrow(() -> CommandException.of("SKERRY_DIR: no cluster in " + directory));
     if (!allowStopped && !isRunning(local) && !isReachable(local.profile())) {
-      throw CommandException.of(notRunning(directory));
+      // The profile that a restore writes for a cluster has no servers to start.
+      throw CommandException.of(
+          Files.exists(new LocalLayout(local.dir()).nodes())
+              ? notRunning(directory)
+              : "the cluster at "
+                  + String.join(", ", local.profile().servers())
+                  + " is not running");
     }
     return local.profile();
   }
