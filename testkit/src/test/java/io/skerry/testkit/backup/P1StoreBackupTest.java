@@ -62,6 +62,7 @@ class P1StoreBackupTest {
       assertTrue(added <= FILES * FILE_BYTES * 0.03, added + " bytes");
 
       verifyAndRepair(cli);
+      cli.succeed("namespace", "set", "demo", "trash=disabled", "versions=0");
       supersedeWhileFilesChange(backups, admin.files());
     }
   }
@@ -83,9 +84,10 @@ class P1StoreBackupTest {
     await().atMost(TIMEOUT).until(() -> Files.exists(pack));
     cli.succeed("backup", "verify");
 
-    Files.delete(pack);
+    Path other = objects("packs").getFirst();
+    Files.delete(other);
     cli.succeed("backup", "create", "--store", "cold");
-    assertTrue(Files.exists(pack));
+    assertTrue(Files.exists(other));
   }
 
   private void supersedeWhileFilesChange(Backups backups, FileSystem files) throws IOException {
