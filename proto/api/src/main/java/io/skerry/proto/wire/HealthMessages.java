@@ -128,7 +128,7 @@ public final class HealthMessages {
   public static DataProtection decode(DataProtectionInfo info) {
     return new DataProtection(
         Optional.of(info.getLastBackup())
-            .filter(_ -> info.hasLastBackup())
+            .filter(any -> info.hasLastBackup())
             .map(
                 it ->
                     new DataProtection.CompleteBackup(
