@@ -1,6 +1,7 @@
 package io.skerry.store;
 
 import io.skerry.store.StoreException.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,21 @@ final class ObjectBytes {
       progress.run();
     }
     return data;
+  }
+
+  /// Reads an object of unknown size.
+  static byte[] readToEnd(InputStream in, Runnable progress) throws IOException {
+    ByteArrayOutputStream data = new ByteArrayOutputStream();
+    for (byte[] step = in.readNBytes(STEP_BYTES);
+        step.length > 0;
+        step = in.readNBytes(STEP_BYTES)) {
+      data.write(step);
+      progress.run();
+      if (data.size() > MAX_OBJECT_BYTES) {
+        throw new IOException("the object is implausibly large");
+      }
+    }
+    return data.toByteArray();
   }
 
   /// Checks a size that the store reported, before that much memory is allocated.

@@ -44,6 +44,20 @@ record OwnerMarker(long incarnation, String store) {
         : Optional.empty();
   }
 
+  /// Writes the marker unless the store has a different one, even a damaged one.
+  boolean create(ObjectStore objects) throws StoreException {
+    byte[] bytes = encode();
+    try {
+      objects.put(StoreKeys.MARKER, bytes, bytes.length, /* overwrite= */ false);
+      return true;
+    } catch (StoreException e) {
+      if (e.kind() == Kind.EXISTS) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   void write(ObjectStore objects) throws StoreException {
     byte[] bytes = encode();
     objects.put(StoreKeys.MARKER, bytes, bytes.length, /* overwrite= */ true);

@@ -1,5 +1,6 @@
 package io.skerry.store;
 
+import io.skerry.proto.types.Role;
 import io.skerry.store.StoreException.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ final class RegisteredStore implements ObjectStore {
 
   private final StoreInfo info;
   private final long incarnation;
-  private final boolean writer;
+  private final Role role;
   private final Supplier<Backend> opener;
   private final Thread monitor = Thread.ofVirtual().name("store-monitor").unstarted(this::monitor);
   private @Nullable Backend backend;
@@ -32,6 +33,9 @@ final class RegisteredStore implements ObjectStore {
   private volatile Optional<Failure> failure = Optional.empty();
   private volatile boolean suspect;
   private volatile boolean mayDelete;
+
+  /// Whether the last intact marker named this incarnation.
+  private volatile boolean owned;
 
   /// @param refusal why this server may not write; empty if it may
   private record Check(long atNanos, Optional<StoreException> refusal) {}
@@ -42,11 +46,10 @@ final class RegisteredStore implements ObjectStore {
     T run(ObjectStore store) throws StoreException;
   }
 
-  /// @param writer whether this server needs permission to write
-  RegisteredStore(StoreInfo info, long incarnation, boolean writer, Supplier<Backend> opener) {
+  RegisteredStore(StoreInfo info, long incarnation, Role role, Supplier<Backend> opener) {
     this.info = info;
     this.incarnation = incarnation;
-    this.writer = writer;
+    this.role = role;
     this.opener = opener;
   }
 
@@ -102,8 +105,8 @@ final class RegisteredStore implements ObjectStore {
     suspect = false;
     Optional<StoreException> refusal = Optional.empty();
     try {
-      requireOwner(OwnerMarker.read(backend()));
-      if (writer && !mayDelete) {
+      requireOwner();
+      if (role != Role.STORAGE && !mayDelete) {
         backend().delete(StoreKeys.PROBE);
         mayDelete = true;
       }
@@ -116,17 +119,25 @@ final class RegisteredStore implements ObjectStore {
     return refusal;
   }
 
-  private void requireOwner(Optional<OwnerMarker> owner) throws StoreException {
-    if (owner.isEmpty()) {
+  private void requireOwner() throws StoreException {
+    Optional<OwnerMarker> marker = OwnerMarker.read(backend());
+    if (marker.isPresent()) {
+      owned = marker.get().incarnation() == incarnation;
+    } else if (!owned || role != Role.METADATA || !marker().create(backend())) {
+      // A metadata server that has seen its own marker here knows that the location is right.
       throw noMarker();
     }
-    if (owner.get().incarnation() != incarnation) {
+    if (!owned) {
       throw new StoreException(
           Kind.NOT_OWNER,
           info,
           "it is read-only, because another incarnation of this cluster owns it; a restored"
               + " cluster takes it over with `skerry backup finalize-restore`");
     }
+  }
+
+  private OwnerMarker marker() {
+    return new OwnerMarker(incarnation, info.name());
   }
 
   private StoreException noMarker() {
@@ -146,8 +157,11 @@ final class RegisteredStore implements ObjectStore {
     }
     if (!before.equals(refusal.map(StoreException::kind))) {
       refusal.ifPresentOrElse(
-          it -> LOG.atWarn().addKeyValue("error", it.getMessage()).log("store is not writable"),
-          () -> LOG.atInfo().addKeyValue("store", info.name()).log("store is writable again"));
+          it ->
+              LOG.atWarn()
+                  .addKeyValue("error", it.getMessage())
+                  .log("store is unavailable or read-only"),
+          () -> LOG.atInfo().addKeyValue("store", info.name()).log("store is available again"));
     }
   }
 
@@ -161,7 +175,7 @@ final class RegisteredStore implements ObjectStore {
   }
 
   void takeOwnership() throws StoreException {
-    new OwnerMarker(incarnation, info.name()).write(backend());
+    marker().write(backend());
     check();
   }
 

@@ -13,8 +13,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -39,6 +42,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class S3Store implements Backend {
   private static final int MAX_ATTEMPTS = 3;
   private static final int MAX_PAGE_KEYS = 1_000;
+  private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d+)-(\\d+)/.*");
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private final StoreInfo info;
@@ -246,17 +250,26 @@ final class S3Store implements Backend {
   private byte[] read(
       ResponseInputStream<GetObjectResponse> body, String key, int length, Runnable progress)
       throws IOException {
-    Long size = body.response().contentLength();
-    if (size == null) {
-      throw errors.unavailable("the response has no Content-Length; check the endpoint");
+    Long size = size(body.response());
+    if (size == null && length < 0) {
+      return ObjectBytes.readToEnd(body, progress);
+    }
+    if (size == null || (length >= 0 && size > length)) {
+      throw errors.unavailable("the server does not support range requests");
     }
     if (size < length) {
       throw StoreException.truncated(info, key);
     }
-    if (length >= 0 && size > length) {
-      throw errors.unavailable("the server does not support range requests");
-    }
     return ObjectBytes.read(body, ObjectBytes.checkedSize(info, key, size), progress);
+  }
+
+  /// A proxy may send the body in chunks, without a `Content-Length`.
+  private static @Nullable Long size(GetObjectResponse response) {
+    Matcher range = CONTENT_RANGE.matcher(Objects.toString(response.contentRange()));
+    if (range.matches()) {
+      return Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1;
+    }
+    return response.contentLength();
   }
 
   @Override

@@ -40,7 +40,7 @@ public final class StoreRegistry implements AutoCloseable {
     }
     for (StoreInfo info : current) {
       if (!closed && !stores.containsKey(info.id())) {
-        var store = new RegisteredStore(info, incarnation, role != Role.STORAGE, () -> open(info));
+        var store = new RegisteredStore(info, incarnation, role, () -> open(info));
         stores.put(info.id(), store);
         store.start();
       }

@@ -47,7 +47,7 @@ class StoreOwnershipTest {
   }
 
   private StoreRegistry registry(long incarnation) {
-    var registry = new StoreRegistry("cluster", Role.WORKER, Optional.empty());
+    var registry = new StoreRegistry("cluster", Role.METADATA, Optional.empty());
     registries.add(registry);
     registry.update(List.of(info), incarnation);
     await().until(() -> !registry.status().isEmpty());
@@ -96,6 +96,19 @@ class StoreOwnershipTest {
 
     assertFails(Kind.NOT_FOUND, () -> store.get("packs/a"));
     registry.forWriting(1);
+  }
+
+  @Test
+  void onlyTheOwnerReplacesADeletedMarker() throws IOException {
+    Path marker = dir.resolve("nas/cluster/owner");
+    String original = Files.readString(marker);
+    StoreRegistry owner = registry(ORIGINAL);
+    StoreRegistry restored = registry(RESTORED);
+    Files.delete(marker);
+
+    assertFails(Kind.UNAVAILABLE, () -> restored.forWriting(1));
+    await().ignoreExceptions().until(() -> owner.forReading(1).stat("packs/a").isEmpty());
+    assertEquals(original, Files.readString(marker));
   }
 
   @Test

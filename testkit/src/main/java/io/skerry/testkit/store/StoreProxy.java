@@ -42,6 +42,8 @@ public final class StoreProxy implements AutoCloseable {
     STALL_RESPONSE,
     /// It is executed, but the connection closes halfway through the response.
     BREAK_RESPONSE,
+    /// It succeeds, but the response to a GET has no `Content-Length`, as with some proxies.
+    NO_LENGTH,
     /// One byte of the uploaded or downloaded object is changed.
     CORRUPT
   }
@@ -89,7 +91,7 @@ public final class StoreProxy implements AutoCloseable {
     }
     try (client) {
       InputStream in = new BufferedInputStream(client.getInputStream());
-      byte[] response = respond(in, current);
+      byte[] response = respond(in, client.getOutputStream(), current);
       boolean partial = current == Fault.STALL_RESPONSE || current == Fault.BREAK_RESPONSE;
       client.getOutputStream().write(response, 0, partial ? response.length / 2 : response.length);
       if (current == Fault.STALL_RESPONSE) {
@@ -102,7 +104,8 @@ public final class StoreProxy implements AutoCloseable {
     }
   }
 
-  private byte[] respond(InputStream in, Fault current) throws IOException {
+  /// Returns the part of the response that has not been written to `out`.
+  private byte[] respond(InputStream in, OutputStream out, Fault current) throws IOException {
     String head = readHead(in);
     Matcher length = CONTENT_LENGTH.matcher(head);
     byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
@@ -121,8 +124,20 @@ public final class StoreProxy implements AutoCloseable {
       server.setSoTimeout(60_000);
       InputStream response = new BufferedInputStream(server.getInputStream());
       String responseHead = readHead(response);
+      if (current == Fault.NONE) {
+        out.write(message(responseHead, new byte[0], false));
+        byte[] buffer = new byte[64 << 10];
+        for (int count = response.read(buffer); count >= 0; count = response.read(buffer)) {
+          downloadedBytes.add(count);
+          out.write(buffer, 0, count);
+        }
+        return new byte[0];
+      }
       byte[] responseBody = response.readAllBytes();
       downloadedBytes.add(responseBody.length);
+      if (current == Fault.NO_LENGTH && head.startsWith("GET ")) {
+        responseHead = responseHead.replaceAll("(?im)^content-length:.*\r\n", "");
+      }
       boolean object = responseHead.startsWith("HTTP/1.1 2") && !head.contains("list-type=");
       return message(responseHead, responseBody, current == Fault.CORRUPT && object);
     }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -73,6 +74,16 @@ class S3StoreTest extends ObjectStoreContract {
     put("packs/a");
 
     assertEquals(new StoreProxy.Counts(1, DATA.length, 0), proxy.counts());
+  }
+
+  @Test
+  void readsResponsesWithoutALength() throws StoreException {
+    put("packs/a");
+    proxy.setFault(Fault.NO_LENGTH);
+
+    assertArrayEquals(DATA, store.get("packs/a"));
+    assertArrayEquals(Arrays.copyOfRange(DATA, 1, 3), store.get("packs/a", 1, 2));
+    assertFails(Kind.TRUNCATED, () -> store.get("packs/a", 1, DATA.length));
   }
 
   @Test

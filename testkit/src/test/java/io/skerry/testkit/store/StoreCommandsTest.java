@@ -29,7 +29,6 @@ class StoreCommandsTest {
   private static final String URL = "s3://" + Minio.BUCKET + "/prod";
 
   @TempDir Path dir;
-  private CliRun cli;
 
   @Test
   void addExplainsWhatIsWrongAndRemoveLeavesNothing() throws IOException {
@@ -44,63 +43,66 @@ class StoreCommandsTest {
                     server.configure("storeCredentials", dir.resolve("s1").toString());
                   }
                 })) {
-      cli = CliRun.of(cluster, dir.resolve("home"), List.of("admin"));
+      CliRun cli = CliRun.of(cluster, dir.resolve("home"), List.of("admin"));
       Path credentials = dir.resolve("cluster/keys/store-credentials");
       String endpoint = "--endpoint=" + proxy.endpoint();
       String wrong = Minio.credentials("default").replace(Minio.SECRET_KEY, "wrong-secret");
 
       Files.writeString(credentials, wrong);
-      assertRefused("the secret key is wrong", "add", "cold", URL, endpoint);
+      assertRefused(cli, "the secret key is wrong", "add", "cold", URL, endpoint);
       Files.writeString(credentials, Minio.credentials("default"));
-      explainsWrongLocations(cluster, endpoint);
+      explainsWrongLocations(cli, cluster, endpoint);
       proxy.setFault(Fault.READ_ONLY);
-      assertRefused("need the permission s3:PutObject", "add", "cold", URL, endpoint);
+      assertRefused(cli, "need the permission s3:PutObject", "add", "cold", URL, endpoint);
       proxy.setFault(Fault.NONE);
       Files.writeString(dir.resolve("s1"), wrong);
-      assertRefused("storage/s1 cannot use store cold", "add", "cold", URL, endpoint);
+      assertRefused(cli, "storage/s1 cannot use store cold", "add", "cold", URL, endpoint);
       assertEquals("[]", cli.succeed("store", "list", "--json"));
 
       Files.writeString(dir.resolve("s1"), Minio.credentials("default"));
       assertTrue(cli.succeed("store", "add", "cold", URL, endpoint).startsWith("added store cold"));
       assertTrue(cli.succeed("store", "show", "cold").contains("storage/s1: ok"));
-      assertRefused("already exists", "add", "cold", URL + "2", endpoint);
-      assertRefused("same location", "add", "twin", URL, "--endpoint=" + minio.endpoint());
-      removesOnlyUnusedStores();
+      assertRefused(cli, "already exists", "add", "cold", URL + "2", endpoint);
+      assertRefused(cli, "same location", "add", "twin", URL, "--endpoint=" + minio.endpoint());
+      removesOnlyUnusedStores(cli);
       StoreInfo location = StoreInfo.ofUrl(URL, minio.endpoint(), "");
       assertEquals(List.of(), ObjectStores.clusters(location, Optional.of(credentials)));
     }
   }
 
-  private void explainsWrongLocations(LocalCluster cluster, String endpoint) {
-    assertRefused("bucket missing does not exist", "add", "cold", "s3://missing", endpoint);
+  private void explainsWrongLocations(CliRun cli, LocalCluster cluster, String endpoint) {
+    assertRefused(cli, "bucket missing does not exist", "add", "cold", "s3://missing", endpoint);
     assertRefused(
+        cli,
         "cannot connect to http://127.0.0.1:1",
         "add",
         "cold",
         URL,
         "--endpoint=http://127.0.0.1:1");
     assertRefused(
+        cli,
         "address of an S3 API",
         "add",
         "cold",
         URL,
         "--endpoint=http://" + cluster.statusAddress("m1"));
-    assertRefused("must not contain credentials", "add", "cold", "s3://key:secret@bucket");
-    assertRefused("would be lost with it", "add", "nas", "file:" + dir.resolve("cluster/backup"));
+    assertRefused(cli, "must not contain credentials", "add", "cold", "s3://key:secret@bucket");
+    assertRefused(
+        cli, "would be lost with it", "add", "nas", "file:" + dir.resolve("cluster/backup"));
   }
 
-  private void removesOnlyUnusedStores() {
+  private void removesOnlyUnusedStores(CliRun cli) {
     CliRun.Result added = cli.run(List.of("store", "add", "nas", "file:" + dir.resolve("nas")));
     assertTrue(added.exitCode() == 0 && added.err().contains("same file system"), added.toString());
     assertEquals(3, cli.succeed("store", "list").lines().count());
     cli.succeed("namespace", "set", "demo", "store=cold");
-    assertRefused("skerry namespace set demo store=none", "remove", "cold", "--force");
+    assertRefused(cli, "skerry namespace set demo store=none", "remove", "cold", "--force");
     cli.succeed("namespace", "set", "demo", "store=none");
     cli.succeed("store", "remove", "cold");
-    assertRefused("no such store", "show", "cold");
+    assertRefused(cli, "no such store", "show", "cold");
   }
 
-  private void assertRefused(String explanation, String... arguments) {
+  private static void assertRefused(CliRun cli, String explanation, String... arguments) {
     CliRun.Result result =
         cli.run(Stream.concat(Stream.of("store"), Stream.of(arguments)).toList());
     assertNotEquals(0, result.exitCode(), result.toString());

@@ -34,6 +34,7 @@ import io.skerry.proto.rpc.StoreDescription;
 import io.skerry.proto.rpc.StoreServiceGrpc;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreRegistry;
 import io.skerry.store.StoreSetup;
 import io.skerry.store.StoreUrl;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class StoreHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
+  private final StoreRegistry registry;
   private final StoreReports reports;
   private final StoreSetup setup;
 
@@ -60,6 +62,7 @@ public final class StoreHandlers implements BindableService {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
+    this.registry = shared.stores();
     this.reports = reports;
     this.setup = setup;
   }
@@ -185,6 +188,8 @@ public final class StoreHandlers implements BindableService {
   }
 
   private void release(StoreInfo store) {
+    // Otherwise the registry could replace the marker.
+    registry.update(resolver.snapshot().storeInfos(), setup.incarnation());
     try {
       setup.release(store);
     } catch (StoreException e) {
