@@ -49,7 +49,8 @@ final class WorkerConfigTest {
             + line
             + ": unknown key \"nodes\" (did you mean \"node\"?);"
             + " valid keys: cluster, node, site, statusListen,"
-            + " metadataServers, tls.certificate, tls.key, tls.ca, resources.tasks",
+            + " metadataServers, tls.certificate, tls.key, tls.ca, storeCredentials,"
+            + " resources.tasks",
         parseError(VALID + "nodes: 1\n"));
   }
 

@@ -80,8 +80,8 @@ public final class DataLocationCalls {
     do {
       LocateDataRequest request = next.build();
       pages.add(new Page(request, calls.query(tree, method, request)));
-      next.setCursor(pages.getLast().reply().getCursor());
-    } while (pages.getLast().reply().hasCursor());
+      next.setCursor(pages.get(pages.size() - 1).reply().getCursor());
+    } while (pages.get(pages.size() - 1).reply().hasCursor());
     return pages;
   }
 
@@ -127,7 +127,7 @@ public final class DataLocationCalls {
 
   private void pause(Duration duration) throws SkerryException {
     try {
-      Thread.sleep(duration);
+      Thread.sleep(duration.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw SkerryException.of(

@@ -173,7 +173,8 @@ public final class HedgedRead {
   }
 
   private boolean canHedge(boolean hasFallback) {
-    return (hasFallback || !candidates.isEmpty()) && !running.getLast().member().isProxy();
+    return (hasFallback || !candidates.isEmpty())
+        && !running.get(running.size() - 1).member().isProxy();
   }
 
   private boolean tryHedge(long since) {
