@@ -68,6 +68,7 @@ final class ResourcesTest {
     WorkerResources unset = parse(WorkerResources.class, "{}");
     assertEquals(1, unset.resolve(TINY).tasks());
     assertEquals(2, unset.resolve(new Machine(64, 512 * MIB, 0)).tasks());
+    assertEquals(2, unset.resolve(new Machine(2, GIB, 0)).tasks());
     assertEquals(3, unset.resolve(new Machine(6, 4 * GIB, 0)).tasks());
     assertEquals(8, unset.resolve(HUGE).tasks());
   }
