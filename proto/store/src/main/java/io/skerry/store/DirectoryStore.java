@@ -78,7 +78,7 @@ final class DirectoryStore implements Backend {
   }
 
   @Override
-  public String put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
+  public Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     String tag = HexFormat.of().formatHex(ObjectBytes.md5(data, length));
     return guard.runWrite(
         explained(
@@ -91,7 +91,7 @@ final class DirectoryStore implements Backend {
               } else {
                 throw StoreException.exists(info, key);
               }
-              return tag;
+              return new Written(tag, tag);
             }));
   }
 

@@ -7,12 +7,17 @@ import java.util.Optional;
 /// [StoreKeys]. Every method blocks, and fails if the store makes no progress for a bounded time or
 /// the thread is interrupted. Thread-safe.
 public interface ObjectStore extends AutoCloseable {
+  /// The checksums of an object that was written.
+  ///
+  /// @param md5 of its content, in hexadecimal
+  /// @param tag as [#stat] reports it
+  record Written(String md5, String tag) {}
+
   /// Writes an object atomically. It is durable on return. After a failure it may still appear.
   ///
   /// @param length the number of bytes at the start of `data` to write
-  /// @return the object's [ObjectInfo#tag]
   /// @throws StoreException `EXISTS` if `overwrite` is false and the key has other content
-  String put(String key, byte[] data, int length, boolean overwrite) throws StoreException;
+  Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException;
 
   /// Reads a whole object.
   ///

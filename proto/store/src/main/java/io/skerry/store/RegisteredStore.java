@@ -196,7 +196,7 @@ final class RegisteredStore implements ObjectStore {
   }
 
   @Override
-  public String put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
+  public Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     return write(store -> store.put(key, data, length, overwrite));
   }
 

@@ -143,8 +143,9 @@ final class S3Store implements Backend {
   }
 
   @Override
-  public String put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
+  public Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     byte[] md5 = ObjectBytes.md5(data, length);
+    String hex = HexFormat.of().formatHex(md5);
     if (overwrite || conditionalWrites || stat(key).isEmpty()) {
       boolean conditional = !overwrite && conditionalWrites;
       var request = putRequest(key, md5).ifNoneMatch(conditional ? "*" : null).build();
@@ -152,7 +153,7 @@ final class S3Store implements Backend {
           guard.runWrite(
               explained("s3:PutObject", key, progress -> upload(request, data, length, progress)));
       if (tag.isPresent()) {
-        return tag.get();
+        return new Written(hex, tag.get());
       }
       if (conditional && !conditionalWrites) {
         return put(key, data, length, overwrite);
@@ -162,9 +163,8 @@ final class S3Store implements Backend {
         stat(key).orElseThrow(() -> errors.unavailable("object " + key + " changed concurrently"));
     // The ETag is not the MD5 with some kinds of server-side encryption.
     if (old.size() == length
-        && (old.tag().equals(HexFormat.of().formatHex(md5))
-            || Arrays.equals(get(key), 0, length, data, 0, length))) {
-      return old.tag();
+        && (old.tag().equals(hex) || Arrays.equals(get(key), 0, length, data, 0, length))) {
+      return new Written(hex, old.tag());
     }
     throw StoreException.exists(info, key);
   }

@@ -25,7 +25,7 @@ abstract class ObjectStoreContract {
   abstract ObjectStore store();
 
   final String put(String key) throws StoreException {
-    return store().put(key, DATA, DATA.length, false);
+    return store().put(key, DATA, DATA.length, false).tag();
   }
 
   static StoreException assertFails(Kind kind, Executable request) {
@@ -37,7 +37,7 @@ abstract class ObjectStoreContract {
 
   @Test
   void readsObjectsAndRanges() throws StoreException {
-    String tag = store().put("packs/a", DATA, 200_000, false);
+    String tag = store().put("packs/a", DATA, 200_000, false).tag();
 
     assertArrayEquals(Arrays.copyOf(DATA, 200_000), store().get("packs/a"));
     assertArrayEquals(Arrays.copyOfRange(DATA, 7, 200_000), store().get("packs/a", 7, 199_993));
@@ -63,7 +63,7 @@ abstract class ObjectStoreContract {
     assertEquals(tag, put("packs/a"));
     assertFails(Kind.EXISTS, () -> store().put("packs/a", other, other.length, false));
     assertArrayEquals(DATA, store().get("packs/a"));
-    assertNotEquals(tag, store().put("packs/a", other, other.length, true));
+    assertNotEquals(tag, store().put("packs/a", other, other.length, true).tag());
     assertArrayEquals(other, store().get("packs/a"));
   }
 

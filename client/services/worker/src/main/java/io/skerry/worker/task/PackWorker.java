@@ -72,9 +72,7 @@ final class PackWorker {
   private PackResult.Builder write(ObjectStore store) throws IOException {
     PackResult.Builder result = PackResult.newBuilder();
     byte[] pack = assemble(result);
-    return pack.length == 0
-        ? result
-        : result.setContent(content(pack, store.put(key, pack, pack.length, false)));
+    return pack.length == 0 ? result : result.setContent(put(store, pack, /* overwrite= */ false));
   }
 
   /// Returns the pack of all readable chunks, and adds their entries to the result.
@@ -141,13 +139,13 @@ final class PackWorker {
     }
     PackResult.Builder result = PackResult.newBuilder();
     if (bad.isEmpty() && found.getBytes() == pack.length) {
-      return result.setContent(content(pack, found.getTag()));
+      return result.setContent(content(pack, foundMd5, found.getTag()));
     }
     boolean patched =
         !new Parallel(CONCURRENT_READS).map(bad, it -> patch(pack, it)).contains(false);
     boolean missing = found.equals(PackContent.getDefaultInstance());
     if (patched && (missing || md5(pack).equals(task.getContent().getMd5()))) {
-      return result.setContent(content(pack, store.put(key, pack, pack.length, !missing)));
+      return result.setContent(put(store, pack, /* overwrite= */ !missing));
     }
     bad.forEach(it -> result.addFailed(it.getChunk()));
     return result.setContent(
@@ -182,8 +180,13 @@ final class PackWorker {
     return ByteBuffer.wrap(pack, range.getOffset(), range.getLength());
   }
 
-  private static PackContent content(byte[] pack, String tag) {
-    return PackContent.newBuilder().setBytes(pack.length).setMd5(md5(pack)).setTag(tag).build();
+  private PackContent put(ObjectStore store, byte[] pack, boolean overwrite) throws StoreException {
+    ObjectStore.Written written = store.put(key, pack, pack.length, overwrite);
+    return content(pack, written.md5(), written.tag());
+  }
+
+  private static PackContent content(byte[] pack, String md5, String tag) {
+    return PackContent.newBuilder().setBytes(pack.length).setMd5(md5).setTag(tag).build();
   }
 
   private static String md5(byte[] bytes) {
