@@ -5,7 +5,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
 /// Runs a [StoreProxy] in front of the given port and prints its endpoint. Then sets each fault
-/// that is named on standard input, and prints the PUTs and uploaded bytes so far.
+/// that is named on standard input, and prints the PUTs and the bytes up and down so far.
 public final class FaultyStore {
   private FaultyStore() {}
 
@@ -15,7 +15,9 @@ public final class FaultyStore {
       System.out.println(proxy.endpoint());
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         proxy.setFault(StoreProxy.Fault.valueOf(line));
-        System.out.println(proxy.counts().puts() + " " + proxy.counts().uploadedBytes());
+        StoreProxy.Counts counts = proxy.counts();
+        System.out.println(
+            counts.puts() + " " + counts.uploadedBytes() + " " + counts.downloadedBytes());
       }
     }
   }
