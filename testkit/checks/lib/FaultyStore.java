@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /// Runs a [StoreProxy] in front of the given port and prints its endpoint. Then sets each fault
 /// that is named on standard input, and prints the PUTs and the bytes up and down so far.
+@SuppressWarnings("DefaultPackage") // launched from source
 public final class FaultyStore {
   private FaultyStore() {}
 
