@@ -2,8 +2,8 @@ package io.skerry.metadata.backup;
 
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.security.KeyStore;
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreKeys.BackupKey;
@@ -174,8 +174,8 @@ public final class StoredBackups {
             Comparator.comparingLong(BackupKey::incarnation).thenComparingLong(BackupKey::id));
     String after = "";
     while (true) {
-      List<ObjectInfo> page = store.list(StoreKeys.backups(), after, LIST_PAGE_SIZE);
-      for (ObjectInfo object : page) {
+      List<ObjectSummary> page = store.list(StoreKeys.backups(), after, LIST_PAGE_SIZE);
+      for (ObjectSummary object : page) {
         StoreKeys.parseBackup(object.key())
             .ifPresent(
                 key -> backups.computeIfAbsent(key, _ -> new ArrayList<>()).add(object.key()));

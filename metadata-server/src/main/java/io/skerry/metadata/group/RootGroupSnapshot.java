@@ -32,7 +32,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.security.TrustBundle;
 import java.time.Duration;
 import java.util.Collections;
@@ -156,12 +156,13 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the locations of [#stores].
-  public List<StoreInfo> storeInfos() {
+  public List<StoreDescriptor> storeDescriptors() {
     return stores().stream().map(RootGroupSnapshot::info).toList();
   }
 
-  public static StoreInfo info(ExternalStore row) {
-    return new StoreInfo(row.id(), row.name(), row.url(), row.endpoint(), row.region(), row.site());
+  public static StoreDescriptor info(ExternalStore row) {
+    return new StoreDescriptor(
+        row.id(), row.name(), row.url(), row.endpoint(), row.region(), row.site());
   }
 
   /// Returns an external store, even if it has been removed.

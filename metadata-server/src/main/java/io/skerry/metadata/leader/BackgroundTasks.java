@@ -138,7 +138,7 @@ public final class BackgroundTasks {
   /// Keeps the registry in step with the external stores in the root group.
   public void startStores(StoreRegistry stores, long incarnation) {
     PeriodicTaskRunner.Step update =
-        () -> stores.update(rootCache.current().storeInfos(), incarnation);
+        () -> stores.update(rootCache.current().storeDescriptors(), incarnation);
     triggerOnChange(groups.root(), runner.onTrigger("external stores", update));
   }
 

@@ -17,8 +17,8 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.Role;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreException;
-import io.skerry.store.StoreInfo;
 import io.skerry.store.StoreKeys.BackupKey;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /// Finds a backup in an external store and restores it. Only reads the store.
 final class StoreRestore {
   private final StoreRestoreSpec spec;
-  private final StoreInfo location;
+  private final StoreDescriptor location;
   private final KeyStore masterKeys;
 
   /// @param all the cluster's backups in the store, oldest first
@@ -115,7 +115,7 @@ final class StoreRestore {
         Optional.of(new StandaloneTarget(servers.metadata().getFirst().site(), nodes))
             .filter(_ -> spec.standalone());
     // The store's name selects the credentials that the servers will use.
-    StoreInfo named = RootGroupSnapshot.info(store);
+    StoreDescriptor named = RootGroupSnapshot.info(store);
     try (ObjectStore objects =
         ObjectStores.open(named, backup.header().cluster(), spec.credentials())) {
       new ClusterRestore(clock, servers)

@@ -2,7 +2,7 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.Key;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreUrl;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -29,8 +29,8 @@ record StoreRestoreSpec(
   }
 
   /// @throws IllegalArgumentException with an explanation, if the URL or endpoint is invalid
-  StoreInfo store() {
-    return StoreInfo.ofUrl(
+  StoreDescriptor store() {
+    return StoreDescriptor.ofUrl(
         StoreUrl.parse(url).toString(), StoreUrl.endpoint(endpoint.orElse("")), region.orElse(""));
   }
 }

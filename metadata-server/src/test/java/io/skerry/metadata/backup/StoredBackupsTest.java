@@ -22,10 +22,10 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.ObjectSummary;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreKeys.BackupKey;
 import java.io.IOException;
@@ -62,7 +62,8 @@ class StoredBackupsTest {
   private final StoredBackups backups;
 
   StoredBackupsTest(@TempDir Path directory) {
-    store = ObjectStores.open(StoreInfo.ofUrl("file:" + directory, "", ""), "", Optional.empty());
+    store =
+        ObjectStores.open(StoreDescriptor.ofUrl("file:" + directory, "", ""), "", Optional.empty());
     backups = new StoredBackups(store, /* objectBytes= */ 1);
   }
 
@@ -124,7 +125,7 @@ class StoredBackupsTest {
   }
 
   private List<String> objects() throws IOException {
-    return store.list(StoreKeys.backups(), "", 100).stream().map(ObjectInfo::key).toList();
+    return store.list(StoreKeys.backups(), "", 100).stream().map(ObjectSummary::key).toList();
   }
 
   private List<String> verify(boolean quick) throws IOException {

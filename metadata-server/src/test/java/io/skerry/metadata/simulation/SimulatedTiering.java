@@ -32,7 +32,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackRange;
-import io.skerry.store.ObjectInfo;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -279,12 +279,12 @@ final class SimulatedTiering {
     objects.putAll(stalled);
     stalled.clear();
     for (ExternalStore store : STORES) {
-      List<ObjectInfo> listing =
+      List<ObjectSummary> listing =
           objects.entrySet().stream()
               .filter(it -> it.getValue().store() == store.id())
               .map(
                   it ->
-                      new ObjectInfo(
+                      new ObjectSummary(
                           StoreKeys.pack(it.getKey()), it.getValue().content().bytes(), ""))
               .toList();
       PackListing page = PackListing.of(rows(), 1, store.id(), "", listing);

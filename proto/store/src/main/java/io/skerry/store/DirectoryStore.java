@@ -37,7 +37,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DirectoryStore implements Backend {
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
-  private final StoreInfo info;
+  private final StoreDescriptor info;
   private final Path root;
   private final StallGuard guard;
 
@@ -45,7 +45,7 @@ final class DirectoryStore implements Backend {
     T run(Runnable progress) throws IOException;
   }
 
-  DirectoryStore(StoreInfo info, Path root, Duration timeout) {
+  DirectoryStore(StoreDescriptor info, Path root, Duration timeout) {
     this.info = info;
     this.root = root;
     this.guard =
@@ -83,7 +83,7 @@ final class DirectoryStore implements Backend {
     return guard.runWrite(
         explained(
             progress -> {
-              Optional<ObjectInfo> old = overwrite ? Optional.empty() : hash(key, progress);
+              Optional<ObjectSummary> old = overwrite ? Optional.empty() : hash(key, progress);
               if (old.isEmpty()) {
                 write(key, ByteBuffer.wrap(data, 0, length), progress);
               } else if (old.get().tag().equals(tag)) {
@@ -188,11 +188,11 @@ final class DirectoryStore implements Backend {
   }
 
   @Override
-  public Optional<ObjectInfo> stat(String key) throws StoreException {
+  public Optional<ObjectSummary> stat(String key) throws StoreException {
     return run(progress -> hash(key, progress));
   }
 
-  private Optional<ObjectInfo> hash(String key, Runnable progress) throws IOException {
+  private Optional<ObjectSummary> hash(String key, Runnable progress) throws IOException {
     try (InputStream in = Files.newInputStream(file(key))) {
       MessageDigest md5 = ObjectBytes.newMd5();
       byte[] buffer = new byte[ObjectBytes.STEP_BYTES];
@@ -202,7 +202,7 @@ final class DirectoryStore implements Backend {
         size += count;
         progress.run();
       }
-      return Optional.of(new ObjectInfo(key, size, HexFormat.of().formatHex(md5.digest())));
+      return Optional.of(new ObjectSummary(key, size, HexFormat.of().formatHex(md5.digest())));
     } catch (NoSuchFileException e) {
       requireRoot();
       return Optional.empty();
@@ -210,7 +210,7 @@ final class DirectoryStore implements Backend {
   }
 
   @Override
-  public List<ObjectInfo> list(String prefix, String afterKey, int limit) throws StoreException {
+  public List<ObjectSummary> list(String prefix, String afterKey, int limit) throws StoreException {
     return run(
         progress -> {
           Listing listing = new Listing(prefix, afterKey, limit, progress);
@@ -222,7 +222,7 @@ final class DirectoryStore implements Backend {
 
   /// Collects one page of a listing.
   private final class Listing {
-    private final List<ObjectInfo> objects = new ArrayList<>();
+    private final List<ObjectSummary> objects = new ArrayList<>();
     private final String prefix;
     private final String afterKey;
     private final int limit;
@@ -243,7 +243,7 @@ final class DirectoryStore implements Backend {
         }
         if (!key.endsWith("/")) {
           attributes(root.resolve(key))
-              .ifPresent(it -> objects.add(new ObjectInfo(key, it.size(), "")));
+              .ifPresent(it -> objects.add(new ObjectSummary(key, it.size(), "")));
           progress.run();
         } else {
           walk(key);

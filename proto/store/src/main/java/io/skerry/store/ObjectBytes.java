@@ -47,7 +47,7 @@ final class ObjectBytes {
   }
 
   /// Checks a size that the store reported, before that much memory is allocated.
-  static int checkedSize(StoreInfo store, String key, long size) throws StoreException {
+  static int checkedSize(StoreDescriptor store, String key, long size) throws StoreException {
     if (size < 0 || size > MAX_OBJECT_BYTES) {
       throw new StoreException(
           Kind.UNAVAILABLE, store, "object " + key + " has the implausible size " + size);

@@ -31,13 +31,13 @@ public interface ObjectStore extends AutoCloseable {
   byte[] get(String key, long offset, int length) throws StoreException;
 
   /// Returns the size and tag of an object. In a directory, this reads the whole file.
-  Optional<ObjectInfo> stat(String key) throws StoreException;
+  Optional<ObjectSummary> stat(String key) throws StoreException;
 
   /// Lists the objects whose keys begin with a prefix, in key order.
   ///
   /// @param afterKey the last key of the previous page; empty for the first page
   /// @return `limit` objects, or fewer if there are no more
-  List<ObjectInfo> list(String prefix, String afterKey, int limit) throws StoreException;
+  List<ObjectSummary> list(String prefix, String afterKey, int limit) throws StoreException;
 
   /// Deletes an object if it exists.
   void delete(String key) throws StoreException;

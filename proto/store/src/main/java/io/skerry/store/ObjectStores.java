@@ -15,18 +15,19 @@ public final class ObjectStores {
   /// @param credentials a file in the format of `~/.aws/credentials`; if it is not given or has no
   ///   profile for the store, the AWS SDK's default provider chain applies
   /// @throws IllegalArgumentException if the URL or endpoint is invalid
-  public static ObjectStore open(StoreInfo store, String cluster, Optional<Path> credentials) {
+  public static ObjectStore open(
+      StoreDescriptor store, String cluster, Optional<Path> credentials) {
     return backend(store, cluster, credentials, StallGuard.TIMEOUT);
   }
 
   /// Like [#open], with the time without progress after which a request fails.
   public static ObjectStore openWithTimeout(
-      StoreInfo store, String cluster, Optional<Path> credentials, Duration timeout) {
+      StoreDescriptor store, String cluster, Optional<Path> credentials, Duration timeout) {
     return backend(store, cluster, credentials, timeout);
   }
 
   static Backend backend(
-      StoreInfo store, String cluster, Optional<Path> credentials, Duration timeout) {
+      StoreDescriptor store, String cluster, Optional<Path> credentials, Duration timeout) {
     return switch (StoreUrl.parse(store.url())) {
       case StoreUrl.Directory url ->
           new DirectoryStore(store, url.path().resolve(cluster), timeout);
@@ -37,7 +38,7 @@ public final class ObjectStores {
   /// Returns the names of the clusters that have a marker or backups in a store, sorted.
   ///
   /// @throws IllegalArgumentException if the URL or endpoint is invalid
-  public static List<String> clusters(StoreInfo store, Optional<Path> credentials)
+  public static List<String> clusters(StoreDescriptor store, Optional<Path> credentials)
       throws StoreException {
     List<String> clusters = new ArrayList<>();
     try (Backend objects = backend(store, "", credentials, StallGuard.TIMEOUT)) {

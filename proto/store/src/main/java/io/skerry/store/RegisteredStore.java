@@ -23,7 +23,7 @@ final class RegisteredStore implements ObjectStore {
   /// A failed write that is not retried is no longer reported after this time.
   private static final Duration FAILURE_TTL = Duration.ofMinutes(5);
 
-  private final StoreInfo info;
+  private final StoreDescriptor info;
   private final long incarnation;
   private final Role role;
   private final Supplier<Backend> opener;
@@ -46,7 +46,7 @@ final class RegisteredStore implements ObjectStore {
     T run(ObjectStore store) throws StoreException;
   }
 
-  RegisteredStore(StoreInfo info, long incarnation, Role role, Supplier<Backend> opener) {
+  RegisteredStore(StoreDescriptor info, long incarnation, Role role, Supplier<Backend> opener) {
     this.info = info;
     this.incarnation = incarnation;
     this.role = role;
@@ -61,11 +61,11 @@ final class RegisteredStore implements ObjectStore {
     monitor.interrupt();
   }
 
-  boolean matches(StoreInfo store, long current) {
+  boolean matches(StoreDescriptor store, long current) {
     return info.equals(store) && incarnation == current;
   }
 
-  StoreInfo info() {
+  StoreDescriptor info() {
     return info;
   }
 
@@ -235,8 +235,8 @@ final class RegisteredStore implements ObjectStore {
   }
 
   @Override
-  public Optional<ObjectInfo> stat(String key) throws StoreException {
-    Optional<ObjectInfo> object = read(store -> store.stat(key));
+  public Optional<ObjectSummary> stat(String key) throws StoreException {
+    Optional<ObjectSummary> object = read(store -> store.stat(key));
     if (object.isEmpty()) {
       requireMarker();
     }
@@ -244,8 +244,8 @@ final class RegisteredStore implements ObjectStore {
   }
 
   @Override
-  public List<ObjectInfo> list(String prefix, String afterKey, int limit) throws StoreException {
-    List<ObjectInfo> page = read(store -> store.list(prefix, afterKey, limit));
+  public List<ObjectSummary> list(String prefix, String afterKey, int limit) throws StoreException {
+    List<ObjectSummary> page = read(store -> store.list(prefix, afterKey, limit));
     if (page.isEmpty() && afterKey.isEmpty()) {
       requireMarker();
     }

@@ -10,11 +10,11 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 /// Explains failed S3 requests. Of a response it repeats only the status and the error code,
 /// because the text may quote the access key.
 final class S3Errors {
-  private final StoreInfo store;
+  private final StoreDescriptor store;
   private final String bucket;
   private final S3Credentials credentials;
 
-  S3Errors(StoreInfo store, String bucket, S3Credentials credentials) {
+  S3Errors(StoreDescriptor store, String bucket, S3Credentials credentials) {
     this.store = store;
     this.bucket = bucket;
     this.credentials = credentials;

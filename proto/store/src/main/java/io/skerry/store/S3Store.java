@@ -45,7 +45,7 @@ final class S3Store implements Backend {
   private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d+)-(\\d+)/.*");
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final StoreInfo info;
+  private final StoreDescriptor info;
   private final String bucket;
   private final String root;
   private final S3Client client;
@@ -58,7 +58,11 @@ final class S3Store implements Backend {
   }
 
   private S3Store(
-      StoreInfo info, String bucket, String root, S3Credentials credentials, Duration timeout) {
+      StoreDescriptor info,
+      String bucket,
+      String root,
+      S3Credentials credentials,
+      Duration timeout) {
     this.info = info;
     this.bucket = bucket;
     this.root = root;
@@ -69,7 +73,11 @@ final class S3Store implements Backend {
   }
 
   static Backend open(
-      StoreInfo info, StoreUrl.S3 url, String cluster, Optional<Path> file, Duration timeout) {
+      StoreDescriptor info,
+      StoreUrl.S3 url,
+      String cluster,
+      Optional<Path> file,
+      Duration timeout) {
     String root =
         Stream.of(url.prefix(), cluster)
             .filter(it -> !it.isEmpty())
@@ -78,7 +86,7 @@ final class S3Store implements Backend {
     return new S3Store(info, url.bucket(), root, new S3Credentials(info.name(), file), timeout);
   }
 
-  private static S3Client client(StoreInfo info, S3Credentials credentials) {
+  private static S3Client client(StoreDescriptor info, S3Credentials credentials) {
     String region =
         Stream.of(info.region(), System.getenv("AWS_REGION"), System.getenv("AWS_DEFAULT_REGION"))
             .filter(it -> it != null && !it.isBlank())
@@ -159,7 +167,7 @@ final class S3Store implements Backend {
         return put(key, data, length, overwrite);
       }
     }
-    ObjectInfo old =
+    ObjectSummary old =
         stat(key).orElseThrow(() -> errors.unavailable("object " + key + " changed concurrently"));
     // The ETag is not the MD5 with some kinds of server-side encryption.
     if (old.size() == length
@@ -273,11 +281,11 @@ final class S3Store implements Backend {
   }
 
   @Override
-  public Optional<ObjectInfo> stat(String key) throws StoreException {
+  public Optional<ObjectSummary> stat(String key) throws StoreException {
     return run("s3:GetObject", key, _ -> head(root + key))
         .map(
             it ->
-                new ObjectInfo(
+                new ObjectSummary(
                     key, Objects.requireNonNullElse(it.contentLength(), 0L), tag(it.eTag())));
   }
 
@@ -293,7 +301,7 @@ final class S3Store implements Backend {
   }
 
   @Override
-  public List<ObjectInfo> list(String prefix, String afterKey, int limit) throws StoreException {
+  public List<ObjectSummary> list(String prefix, String afterKey, int limit) throws StoreException {
     var request =
         ListObjectsV2Request.builder()
             .bucket(bucket)
@@ -305,14 +313,15 @@ final class S3Store implements Backend {
         "s3:ListBucket",
         prefix,
         progress -> {
-          List<ObjectInfo> objects = new ArrayList<>();
+          List<ObjectSummary> objects = new ArrayList<>();
           for (ListObjectsV2Response page : client.listObjectsV2Paginator(request)) {
             progress.run();
             for (S3Object it : page.contents()) {
               // Some servers and consoles represent a directory as an object.
               if (!it.key().endsWith("/")) {
                 objects.add(
-                    new ObjectInfo(it.key().substring(root.length()), it.size(), tag(it.eTag())));
+                    new ObjectSummary(
+                        it.key().substring(root.length()), it.size(), tag(it.eTag())));
               }
             }
             if (objects.size() >= limit) {

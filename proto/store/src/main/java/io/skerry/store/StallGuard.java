@@ -23,7 +23,7 @@ final class StallGuard {
   /// A write ends with a wait for buffers to drain, during which no progress is visible.
   private static final int WRITE_TIMEOUT_FACTOR = 3;
 
-  private final StoreInfo store;
+  private final StoreDescriptor store;
   private final ThreadFactory threads;
   private final Duration timeout;
   private final Semaphore requests = new Semaphore(MAX_REQUESTS);
@@ -33,7 +33,7 @@ final class StallGuard {
     T run(Runnable progress) throws StoreException;
   }
 
-  StallGuard(StoreInfo store, ThreadFactory threads, Duration timeout) {
+  StallGuard(StoreDescriptor store, ThreadFactory threads, Duration timeout) {
     this.store = store;
     this.threads = threads;
     this.timeout = timeout;

@@ -26,7 +26,7 @@ public final class StoreException extends IOException {
   }
 
   /// @param reason completes the sentence "store NAME (URL): ..."
-  public StoreException(Kind kind, StoreInfo store, String reason) {
+  public StoreException(Kind kind, StoreDescriptor store, String reason) {
     this(kind, store.describe() + ": " + reason);
   }
 
@@ -36,15 +36,15 @@ public final class StoreException extends IOException {
     this.kind = kind;
   }
 
-  static StoreException notFound(StoreInfo store, String key) {
+  static StoreException notFound(StoreDescriptor store, String key) {
     return new StoreException(Kind.NOT_FOUND, store, "object " + key + " is missing");
   }
 
-  static StoreException truncated(StoreInfo store, String key) {
+  static StoreException truncated(StoreDescriptor store, String key) {
     return new StoreException(Kind.TRUNCATED, store, "object " + key + " is truncated");
   }
 
-  static StoreException exists(StoreInfo store, String key) {
+  static StoreException exists(StoreDescriptor store, String key) {
     return new StoreException(Kind.EXISTS, store, "object " + key + " exists with other content");
   }
 

@@ -31,14 +31,14 @@ public final class StoreRegistry implements AutoCloseable {
   }
 
   /// Sets the stores and this cluster's incarnation. Does not block.
-  public synchronized void update(List<StoreInfo> current, long incarnation) {
+  public synchronized void update(List<StoreDescriptor> current, long incarnation) {
     for (RegisteredStore store : List.copyOf(stores.values())) {
       if (current.stream().noneMatch(it -> store.matches(it, incarnation))) {
         stores.remove(store.info().id());
         store.stop();
       }
     }
-    for (StoreInfo info : current) {
+    for (StoreDescriptor info : current) {
       if (!closed && !stores.containsKey(info.id())) {
         var store = new RegisteredStore(info, incarnation, role, () -> open(info));
         stores.put(info.id(), store);
@@ -50,16 +50,16 @@ public final class StoreRegistry implements AutoCloseable {
   /// Takes the stores and the incarnation from a heartbeat response.
   public void update(HeartbeatReply response) {
     update(
-        response.getStoresList().stream().map(StoreInfo::fromProto).toList(),
+        response.getStoresList().stream().map(StoreDescriptor::fromProto).toList(),
         response.getIncarnation());
   }
 
-  private Backend open(StoreInfo info) {
+  private Backend open(StoreDescriptor info) {
     return ObjectStores.backend(info, cluster, credentials, StallGuard.TIMEOUT);
   }
 
   /// Returns the store with this ID, unless it is unknown or removed.
-  public Optional<StoreInfo> info(int id) {
+  public Optional<StoreDescriptor> info(int id) {
     return Optional.ofNullable(stores.get(id)).map(RegisteredStore::info);
   }
 

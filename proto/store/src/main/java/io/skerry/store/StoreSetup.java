@@ -25,7 +25,8 @@ public record StoreSetup(
   /// @param registered the cluster's stores, which may include this one
   /// @return warnings for the administrator
   /// @throws StoreException if the store does not work or holds another's objects
-  public List<String> claim(StoreInfo store, List<StoreInfo> registered) throws StoreException {
+  public List<String> claim(StoreDescriptor store, List<StoreDescriptor> registered)
+      throws StoreException {
     List<String> warnings =
         StoreUrl.parse(store.url()) instanceof StoreUrl.Directory url
             ? new StallGuard(store, Thread.ofPlatform().daemon().factory(), TIMEOUT)
@@ -54,7 +55,8 @@ public record StoreSetup(
     return warnings;
   }
 
-  private void requireOwn(StoreInfo store, OwnerMarker marker, List<StoreInfo> registered)
+  private void requireOwn(
+      StoreDescriptor store, OwnerMarker marker, List<StoreDescriptor> registered)
       throws StoreException {
     if (marker.incarnation() != incarnation) {
       throw new StoreException(
@@ -75,7 +77,7 @@ public record StoreSetup(
         || !objects.list(StoreKeys.backups(), "", 1).isEmpty();
   }
 
-  private static void verify(StoreInfo store, ObjectStore objects, byte[] marker)
+  private static void verify(StoreDescriptor store, ObjectStore objects, byte[] marker)
       throws StoreException {
     byte[] range = objects.get(StoreKeys.MARKER, 1, marker.length - 2);
     if (!Arrays.equals(range, Arrays.copyOfRange(marker, 1, marker.length - 1))) {
@@ -87,7 +89,7 @@ public record StoreSetup(
     }
   }
 
-  private List<String> checkDirectory(StoreInfo store, Path directory) throws StoreException {
+  private List<String> checkDirectory(StoreDescriptor store, Path directory) throws StoreException {
     Path existing = directory;
     while (!Files.exists(existing)) {
       existing = Objects.requireNonNull(existing.getParent());
@@ -122,14 +124,14 @@ public record StoreSetup(
   }
 
   /// Returns whether a store holds packs or backups of this cluster.
-  public boolean holdsData(StoreInfo store) throws StoreException {
+  public boolean holdsData(StoreDescriptor store) throws StoreException {
     try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
       return holdsData(objects);
     }
   }
 
   /// Deletes the marker, unless another incarnation owns the store.
-  public void release(StoreInfo store) throws StoreException {
+  public void release(StoreDescriptor store) throws StoreException {
     try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
       if (OwnerMarker.read(objects).filter(it -> it.incarnation() == incarnation).isPresent()) {
         objects.delete(StoreKeys.MARKER);

@@ -29,11 +29,11 @@ class StoreOwnershipTest {
   @TempDir Path dir;
   @TempDir Path serverDirectory;
   private final List<StoreRegistry> registries = new ArrayList<>();
-  private StoreInfo info;
+  private StoreDescriptor info;
 
   @BeforeEach
   void add() throws StoreException {
-    info = new StoreInfo(1, "nas", "file:" + dir.resolve("nas"), "", "", "");
+    info = new StoreDescriptor(1, "nas", "file:" + dir.resolve("nas"), "", "", "");
     setup(ORIGINAL).claim(info, List.of());
   }
 
@@ -114,7 +114,7 @@ class StoreOwnershipTest {
   @Test
   void aLocationIsNotAddedTwiceOrOverOldData() throws IOException {
     Path link = Files.createSymbolicLink(dir.resolve("link"), dir.resolve("nas"));
-    var alias = new StoreInfo(0, "alias", "file:" + link, "", "", "");
+    var alias = new StoreDescriptor(0, "alias", "file:" + link, "", "", "");
     assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(alias, List.of(info)));
 
     registry(ORIGINAL).forWriting(1).put("packs/a", DATA, 3, false);

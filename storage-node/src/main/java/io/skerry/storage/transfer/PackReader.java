@@ -7,8 +7,8 @@ import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedRun;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreException;
-import io.skerry.store.StoreInfo;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.nio.ByteBuffer;
@@ -66,7 +66,10 @@ public final class PackReader {
   }
 
   private String describe(PackRange range) {
-    return stores.info(range.store()).map(StoreInfo::describe).orElse("store " + range.store());
+    return stores
+        .info(range.store())
+        .map(StoreDescriptor::describe)
+        .orElse("store " + range.store());
   }
 
   /// Returns consecutive blocks, with explicit lengths, from the first store that provides them.

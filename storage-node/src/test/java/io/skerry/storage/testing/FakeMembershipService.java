@@ -25,7 +25,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -107,7 +107,7 @@ public final class FakeMembershipService
     injectedError = Optional.empty();
   }
 
-  public void addStore(StoreInfo store) {
+  public void addStore(StoreDescriptor store) {
     stores.add(store.toProto());
   }
 

@@ -4,7 +4,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
 import io.skerry.proto.types.Role;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
@@ -23,19 +23,19 @@ public final class TestPacks {
 
   private final String cluster;
   private final Path root;
-  private final StoreInfo info;
+  private final StoreDescriptor info;
 
   public TestPacks(Path directory, String cluster) throws IOException {
     this.cluster = cluster;
     this.root = Files.createDirectories(directory.resolve(cluster));
-    this.info = new StoreInfo(STORE, "cold", "file:" + directory, "", "", "");
+    this.info = new StoreDescriptor(STORE, "cold", "file:" + directory, "", "", "");
     Files.createFile(root.resolve(StoreKeys.MARKER));
     try (StoreRegistry stores = registry()) {
       stores.takeOwnership(STORE);
     }
   }
 
-  public StoreInfo info() {
+  public StoreDescriptor info() {
     return info;
   }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreException.Kind;
-import io.skerry.store.StoreInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,8 @@ class DirectoryStoreTest extends ObjectStoreContract {
   }
 
   private ObjectStore open(String cluster) {
-    return ObjectStores.open(StoreInfo.ofUrl("file:" + dir, "", ""), cluster, Optional.empty());
+    return ObjectStores.open(
+        StoreDescriptor.ofUrl("file:" + dir, "", ""), cluster, Optional.empty());
   }
 
   @Test

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreException.Kind;
 import io.skerry.testkit.support.Contents;
@@ -41,7 +41,7 @@ abstract class ObjectStoreContract {
 
     assertArrayEquals(Arrays.copyOf(DATA, 200_000), store().get("packs/a"));
     assertArrayEquals(Arrays.copyOfRange(DATA, 7, 200_000), store().get("packs/a", 7, 199_993));
-    assertEquals(Optional.of(new ObjectInfo("packs/a", 200_000, tag)), store().stat("packs/a"));
+    assertEquals(Optional.of(new ObjectSummary("packs/a", 200_000, tag)), store().stat("packs/a"));
   }
 
   @Test
@@ -95,6 +95,6 @@ abstract class ObjectStoreContract {
   }
 
   private List<String> keys(String prefix, String afterKey, int limit) throws StoreException {
-    return store().list(prefix, afterKey, limit).stream().map(ObjectInfo::key).toList();
+    return store().list(prefix, afterKey, limit).stream().map(ObjectSummary::key).toList();
   }
 }

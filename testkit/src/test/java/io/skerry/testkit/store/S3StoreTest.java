@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreException.Kind;
-import io.skerry.store.StoreInfo;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.store.StoreProxy.Fault;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class S3StoreTest extends ObjectStoreContract {
 
   @TempDir Path dir;
   private StoreProxy proxy;
-  private StoreInfo info;
+  private StoreDescriptor info;
   private Path credentials;
   private ObjectStore store;
 
@@ -54,7 +54,7 @@ class S3StoreTest extends ObjectStoreContract {
     proxy = new StoreProxy(minio.port());
     credentials = Files.writeString(dir.resolve("credentials"), Minio.credentials("cold"));
     String url = "s3://" + Minio.BUCKET + "/" + dir.getFileName();
-    info = new StoreInfo(1, "cold", url, proxy.endpoint(), "", "");
+    info = new StoreDescriptor(1, "cold", url, proxy.endpoint(), "", "");
     store = ObjectStores.open(info, "cluster", Optional.of(credentials));
   }
 
@@ -148,6 +148,6 @@ class S3StoreTest extends ObjectStoreContract {
     assertEquals(
         List.of("cluster"),
         ObjectStores.clusters(
-            StoreInfo.ofUrl(info.url(), info.endpoint(), ""), Optional.of(credentials)));
+            StoreDescriptor.ofUrl(info.url(), info.endpoint(), ""), Optional.of(credentials)));
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.store.ObjectStores;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
@@ -65,7 +65,7 @@ class StoreCommandsTest {
       assertRefused(cli, "already exists", "add", "cold", URL + "2", endpoint);
       assertRefused(cli, "same location", "add", "twin", URL, "--endpoint=" + minio.endpoint());
       removesOnlyUnusedStores(cli);
-      StoreInfo location = StoreInfo.ofUrl(URL, minio.endpoint(), "");
+      StoreDescriptor location = StoreDescriptor.ofUrl(URL, minio.endpoint(), "");
       assertEquals(List.of(), ObjectStores.clusters(location, Optional.of(credentials)));
     }
   }

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.store.ObjectInfo;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public record PackListing(
   /// @param afterKey the key after which `objects` starts; empty for the first page
   /// @param objects up to [#PAGE_SIZE] objects, in key order
   public static PackListing of(
-      StateReader state, int group, int store, String afterKey, List<ObjectInfo> objects) {
+      StateReader state, int group, int store, String afterKey, List<ObjectSummary> objects) {
     // A foreign key does not locate a row, so the scan then starts early and skips.
     RowRange<Pack> range =
         StoreKeys.parsePack(afterKey).map(id -> Pack.all().after(Pack.key(id))).orElse(Pack.all());

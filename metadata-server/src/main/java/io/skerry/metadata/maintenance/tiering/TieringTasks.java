@@ -15,8 +15,8 @@ import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
@@ -150,7 +150,7 @@ public final class TieringTasks {
     listings.put(store, Listing.in(LISTING_RETRY, listing.afterKey()));
     PackListing page;
     try (View view = replica.appliedView()) {
-      List<ObjectInfo> objects =
+      List<ObjectSummary> objects =
           stores
               .forWriting(store)
               .list(StoreKeys.packs(), listing.afterKey(), PackListing.PAGE_SIZE);

@@ -10,8 +10,8 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
-import io.skerry.store.ObjectInfo;
 import io.skerry.store.ObjectStore;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
@@ -90,7 +90,7 @@ final class PackProbe {
     try {
       ObjectStore store = stores.forReading(pack.store());
       String key = StoreKeys.pack(pack.id());
-      Optional<ObjectInfo> object = store.stat(key);
+      Optional<ObjectSummary> object = store.stat(key);
       if (object.isEmpty()) {
         // The pack may have been rewritten and deleted since the view was opened.
         replica
@@ -125,7 +125,7 @@ final class PackProbe {
     }
   }
 
-  private static boolean matches(ObjectInfo object, Pack.Content content) {
+  private static boolean matches(ObjectSummary object, Pack.Content content) {
     return object.size() == content.bytes() && object.tag().equals(content.tag());
   }
 }

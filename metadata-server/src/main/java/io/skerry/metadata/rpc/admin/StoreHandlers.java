@@ -32,8 +32,8 @@ import io.skerry.proto.rpc.ServerStoreReport;
 import io.skerry.proto.rpc.StoreDefinition;
 import io.skerry.proto.rpc.StoreDescription;
 import io.skerry.proto.rpc.StoreServiceGrpc;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreException;
-import io.skerry.store.StoreInfo;
 import io.skerry.store.StoreRegistry;
 import io.skerry.store.StoreSetup;
 import io.skerry.store.StoreUrl;
@@ -85,7 +85,7 @@ public final class StoreHandlers implements BindableService {
       throw RpcException.invalid(
           "the store is already added; skerry backup finalize-restore makes it writable");
     }
-    StoreInfo store = RootGroupSnapshot.info(command.store());
+    StoreDescriptor store = RootGroupSnapshot.info(command.store());
     return Audit.recordChange(
         ("AddStore " + store.name() + " " + store.url() + " " + store.endpoint()).strip(),
         () -> {
@@ -121,9 +121,9 @@ public final class StoreHandlers implements BindableService {
     }
   }
 
-  private List<String> claim(StoreInfo store) {
+  private List<String> claim(StoreDescriptor store) {
     try {
-      return setup.claim(store, resolver.snapshot().storeInfos());
+      return setup.claim(store, resolver.snapshot().storeDescriptors());
     } catch (StoreException e) {
       throw RpcException.invalid("cannot add " + e.getMessage());
     }
@@ -136,7 +136,7 @@ public final class StoreHandlers implements BindableService {
     var command = new RemoveStore(caller, request.getName());
     // If the check fails, so does the command, unless this is the retry of a request that
     // succeeded.
-    Optional<StoreInfo> store = calls.read(root, view -> removable(command, view));
+    Optional<StoreDescriptor> store = calls.read(root, view -> removable(command, view));
     String name = request.getName().replaceAll("[^\\w.-]", "?");
     return Audit.recordChange(
         "RemoveStore " + name + (request.getForce() ? " force" : ""),
@@ -150,7 +150,7 @@ public final class StoreHandlers implements BindableService {
         });
   }
 
-  private static Optional<StoreInfo> removable(RemoveStore command, StateReader state) {
+  private static Optional<StoreDescriptor> removable(RemoveStore command, StateReader state) {
     try {
       return Optional.of(RootGroupSnapshot.info(command.check(state)));
     } catch (RejectedException e) {
@@ -158,7 +158,7 @@ public final class StoreHandlers implements BindableService {
     }
   }
 
-  private void requireEmpty(StoreInfo store) {
+  private void requireEmpty(StoreDescriptor store) {
     boolean holdsData = false;
     for (GroupReplica replica : resolver.groups().data()) {
       holdsData |= calls.scan(replica, view -> hasPack(view, store.id()));
@@ -187,9 +187,9 @@ public final class StoreHandlers implements BindableService {
     }
   }
 
-  private void release(StoreInfo store) {
+  private void release(StoreDescriptor store) {
     // Otherwise the registry could replace the marker.
-    registry.update(resolver.snapshot().storeInfos(), setup.incarnation());
+    registry.update(resolver.snapshot().storeDescriptors(), setup.incarnation());
     try {
       setup.release(store);
     } catch (StoreException e) {
@@ -207,12 +207,12 @@ public final class StoreHandlers implements BindableService {
       totals.addAll(calls.readApplied(replica, view -> view.scanAll(TierTotal.all())));
     }
     ListStoresReply.Builder reply = ListStoresReply.newBuilder();
-    rows.storeInfos().forEach(store -> reply.addStores(describe(store, rows, totals)));
+    rows.storeDescriptors().forEach(store -> reply.addStores(describe(store, rows, totals)));
     return reply.build();
   }
 
   private StoreDescription describe(
-      StoreInfo store, RootGroupSnapshot rows, List<TierTotal> totals) {
+      StoreDescriptor store, RootGroupSnapshot rows, List<TierTotal> totals) {
     int id = store.id();
     Map<Integer, String> namespaces = new TreeMap<>();
     rows.namespaces().stream()

@@ -302,7 +302,7 @@ public final class MembershipHandlers implements BindableService {
             .setServers(AdvertisedServers.serverList(leader.peers()));
     if (role != Role.METADATA) {
       resolver.groups().data().forEach(replica -> reply.addGroups(replica.group()));
-      resolver.snapshot().storeInfos().forEach(store -> reply.addStores(store.toProto()));
+      resolver.snapshot().storeDescriptors().forEach(store -> reply.addStores(store.toProto()));
     }
     if (role == Role.STORAGE) {
       for (Secret secret : resolver.snapshot().macSecrets()) {

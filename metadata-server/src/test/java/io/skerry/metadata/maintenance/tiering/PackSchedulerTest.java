@@ -25,7 +25,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.SiteReplicas;
-import io.skerry.store.ObjectInfo;
+import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ class PackSchedulerTest {
         fixture.runOk(new BeginPack(now, MetadataFixture.NAMESPACE, 1)).chunks().getFirst();
     long incarnation = MetadataFixture.INCARNATION;
     ChunkId orphan = ChunkId.of(incarnation, 1, 1);
-    List<ObjectInfo> objects =
+    List<ObjectSummary> objects =
         Stream.of(
                 ChunkId.of(incarnation - 1, 1, 1),
                 orphan,
@@ -217,7 +217,7 @@ class PackSchedulerTest {
                 ChunkId.of(incarnation, 1, 99),
                 ChunkId.of(incarnation, 2, 1),
                 ChunkId.of(incarnation + 1, 1, 1))
-            .map(id -> new ObjectInfo(StoreKeys.pack(id), 1, ""))
+            .map(id -> new ObjectSummary(StoreKeys.pack(id), 1, ""))
             .toList();
     assertEquals(
         new PackListing(List.of(orphan), List.of(missing), Optional.empty()),

@@ -17,7 +17,7 @@ import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.PackMessages;
-import io.skerry.store.StoreInfo;
+import io.skerry.store.StoreDescriptor;
 import io.skerry.store.StoreKeys;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class P6PackWorkerTest {
   void writeSource() throws IOException {
     Files.createDirectories(file(SOURCE).getParent());
     Files.createFile(directory.resolve("test").resolve(StoreKeys.MARKER));
-    stores.update(List.of(new StoreInfo(STORE, "cold", "file:" + directory, "", "", "")), 1);
+    stores.update(List.of(new StoreDescriptor(STORE, "cold", "file:" + directory, "", "", "")), 1);
     stores.takeOwnership(STORE);
     for (int i = 0; i < 3; i++) {
       byte[] block = new byte[BLOCK_BYTES + BlockLayout.TAG_BYTES];

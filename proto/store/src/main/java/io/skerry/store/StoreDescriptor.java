@@ -10,16 +10,16 @@ import io.skerry.proto.rpc.StoreDefinition;
 /// @param endpoint URL of an S3 server; empty for AWS
 /// @param region S3 region; empty for the default
 /// @param site the site at which the data is kept; empty if none is declared
-public record StoreInfo(
+public record StoreDescriptor(
     int id, String name, String url, String endpoint, String region, String site) {
 
   /// Describes a store that is not registered in a cluster, such as the source of a restore.
-  public static StoreInfo ofUrl(String url, String endpoint, String region) {
-    return new StoreInfo(0, "", url, endpoint, region, "");
+  public static StoreDescriptor ofUrl(String url, String endpoint, String region) {
+    return new StoreDescriptor(0, "", url, endpoint, region, "");
   }
 
-  public static StoreInfo fromProto(StoreDefinition it) {
-    return new StoreInfo(
+  public static StoreDescriptor fromProto(StoreDefinition it) {
+    return new StoreDescriptor(
         it.getId(), it.getName(), it.getUrl(), it.getEndpoint(), it.getRegion(), it.getSite());
   }
 

@@ -6,4 +6,4 @@ package io.skerry.store;
 /// @param size in bytes
 /// @param tag changes with the content: the ETag without quotes, or a file's MD5 in hexadecimal.
 ///   May be empty in a listing.
-public record ObjectInfo(String key, long size, String tag) {}
+public record ObjectSummary(String key, long size, String tag) {}
