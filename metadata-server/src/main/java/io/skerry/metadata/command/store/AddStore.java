@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Registers an external store. The outcome carries its ID. Succeeds without a change, and without
-/// an ID, if a store has the same definition.
+/// an ID, if a store has the same definition. A removed store at the same location gets its ID
+/// back, so that data that was abandoned there becomes readable again.
 ///
 /// @param store its ID is ignored; its URL and endpoint must be valid and canonical
 public record AddStore(Caller caller, ExternalStore store) implements ClientCommand {
@@ -41,7 +42,9 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     if (check(state).isPresent()) {
       return Outcome.done();
     }
-    long id = state.next(Counter.Kind.STORE, 0);
+    Optional<ExternalStore> removed =
+        state.scanAll(ExternalStore.all()).stream().filter(this::hasSameLocation).findFirst();
+    long id = removed.isPresent() ? removed.get().id() : state.next(Counter.Kind.STORE, 0);
     state.put(withId(Math.toIntExact(id)));
     return Outcome.done(id);
   }
@@ -65,7 +68,7 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
             "store %s already exists with another definition; see: skerry store show %s"
                 .formatted(other.name(), other.name()));
       }
-      if (other.url().equals(store.url()) && other.endpoint().equals(store.endpoint())) {
+      if (hasSameLocation(other)) {
         throw new RejectedException(
             ErrorCode.ALREADY_EXISTS, store.url() + " is already added as store " + other.name());
       }
@@ -74,6 +77,10 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
       throw invalid("a cluster can have at most " + MAX_STORES + " stores");
     }
     return Optional.empty();
+  }
+
+  private boolean hasSameLocation(ExternalStore other) {
+    return other.url().equals(store.url()) && other.endpoint().equals(store.endpoint());
   }
 
   private ExternalStore withId(int id) {
