@@ -1,5 +1,7 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.metadata.command.backup.RecordBackupCheck;
+import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
@@ -14,15 +16,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the metadata objects of released backups from the external stores. Runs on the root
-/// group leader. Packs are deleted by their data groups. Not thread-safe.
+/// Deletes the metadata objects of released backups from the external stores, and notices retained
+/// backups that have vanished. Runs on the root group leader. Packs are deleted by their data
+/// groups. Not thread-safe.
 final class StoreBackupPruner {
   private static final Logger LOG = LoggerFactory.getLogger(StoreBackupPruner.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+  private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   private final GroupReplica root;
   private final StoreRegistry stores;
@@ -64,8 +70,8 @@ final class StoreBackupPruner {
     this.stores = stores;
   }
 
-  /// Prunes the stores whose list of backups has changed.
-  void prune() {
+  /// Prunes the stores whose list of backups has changed, or was last checked long ago.
+  void prune() throws InterruptedException, ExecutionException, TimeoutException {
     if (!root.isLeader()) {
       return;
     }
@@ -88,14 +94,25 @@ final class StoreBackupPruner {
       return true;
     }
     return last.succeeded()
-        ? !last.retained().equals(retained) || last.term() != root.term()
+        ? !last.retained().equals(retained)
+            || last.term() != root.term()
+            || (!retained.backups().isEmpty()
+                && System.nanoTime() - last.atNanos() > INTERVAL.toNanos())
         : System.nanoTime() - last.atNanos() > RETRY_DELAY.toNanos();
   }
 
-  private boolean prune(ExternalStore store, Retained retained) {
+  private boolean prune(ExternalStore store, Retained retained)
+      throws InterruptedException, ExecutionException, TimeoutException {
     try {
-      new StoredBackups(stores.forWriting(store.id()))
-          .prune(retained::isObsolete, retained.complete());
+      StoredBackups stored = new StoredBackups(stores.forWriting(store.id()));
+      List<BackupKey> present = stored.list();
+      for (Backup backup : retained.backups()) {
+        if (backup.phase() == Backup.Phase.COMPLETE
+            && !present.contains(StoredBackups.keyOf(backup))) {
+          ServiceCommands.submit(root, new RecordBackupCheck(backup.id(), /* damaged= */ true));
+        }
+      }
+      stored.prune(retained::isObsolete, retained.complete());
       return true;
     } catch (IOException e) {
       // The registry logs and reports the failures of a store.

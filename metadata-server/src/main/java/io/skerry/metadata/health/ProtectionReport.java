@@ -91,6 +91,8 @@ record ProtectionReport(
   private String whyNoBackup() {
     if (storeBackups().findAny().isPresent()) {
       return "the first backup with file data has not finished";
+    } else if (snapshot.backups().stream().anyMatch(it -> it.phase() == Backup.Phase.DAMAGED)) {
+      return "every backup with file data is damaged; see skerry backup list";
     } else if (snapshot.backups().stream().anyMatch(Backup::complete)) {
       return "the backups contain only metadata, so they cannot restore files from a lost disk";
     }
@@ -113,12 +115,14 @@ record ProtectionReport(
             ? "skerry backup create"
             : "skerry backup schedule")
         + " --store "
-        + name;
+        + name
+        + (snapshot.isRestorePending() ? "  # never in a rehearsal" : "");
   }
 
   /// Returns the backups in stores, newest first.
   private Stream<Backup> storeBackups() {
     return snapshot.backups().reversed().stream()
+        .filter(it -> it.phase() != Backup.Phase.DAMAGED)
         .filter(it -> snapshot.store(it.store()).filter(store -> !store.removed()).isPresent());
   }
 

@@ -148,7 +148,9 @@ final class StoreRestore {
   private Selection select() throws IOException {
     List<String> clusters = ObjectStores.clusters(location, spec.credentials());
     if (clusters.isEmpty()) {
-      throw failure("it holds no Skerry data; specify the URL that was given to skerry store add");
+      throw failure(
+          "no cluster's directory is directly below this URL; specify exactly the URL that was given"
+              + " to skerry store add, with its prefix and without the cluster's name");
     }
     if (spec.cluster().filter(it -> !clusters.contains(it)).isPresent()) {
       throw failure(

@@ -174,6 +174,11 @@ final class RegisteredStore implements ObjectStore {
     }
   }
 
+  void testWriting() throws StoreException {
+    backend().put(StoreKeys.PROBE, new byte[1], 1, /* overwrite= */ true);
+    backend().delete(StoreKeys.PROBE);
+  }
+
   void takeOwnership() throws StoreException {
     marker().write(backend());
     check();

@@ -80,6 +80,13 @@ public final class StoreRegistry implements AutoCloseable {
     return store;
   }
 
+  /// Checks that [#takeOwnership] would succeed, without affecting the current owner.
+  ///
+  /// @throws StoreException `DENIED` with read-only credentials
+  public void testWriting(int id) throws StoreException {
+    store(id).testWriting();
+  }
+
   /// Makes this incarnation the owner. The previous owner stops writing within 35 seconds.
   ///
   /// @throws StoreException `DENIED` with read-only credentials

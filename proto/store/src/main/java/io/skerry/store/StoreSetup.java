@@ -23,9 +23,10 @@ public record StoreSetup(
   /// Proves that this server can write, read, list and delete objects, and leaves the marker.
   ///
   /// @param registered the cluster's stores, which may include this one
+  /// @param known whether the cluster's metadata accounts for the data at this location
   /// @return warnings for the administrator
   /// @throws StoreException if the store does not work or holds another's objects
-  public List<String> claim(StoreDescriptor store, List<StoreDescriptor> registered)
+  public List<String> claim(StoreDescriptor store, List<StoreDescriptor> registered, boolean known)
       throws StoreException {
     List<String> warnings =
         StoreUrl.parse(store.url()) instanceof StoreUrl.Directory url
@@ -38,8 +39,7 @@ public record StoreSetup(
       if (old.isPresent()) {
         requireOwn(store, old.get(), registered);
       }
-      if (holdsData(objects)
-          && registered.stream().noneMatch(it -> it.name().equals(store.name()))) {
+      if (!known && holdsData(objects)) {
         throw new StoreException(
             Kind.EXISTS,
             store,

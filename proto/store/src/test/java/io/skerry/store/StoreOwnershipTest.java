@@ -34,7 +34,7 @@ class StoreOwnershipTest {
   @BeforeEach
   void add() throws StoreException {
     info = new StoreDescriptor(1, "nas", "file:" + dir.resolve("nas"), "", "", "");
-    setup(ORIGINAL).claim(info, List.of());
+    setup(ORIGINAL).claim(info, List.of(), false);
   }
 
   @AfterEach
@@ -68,8 +68,9 @@ class StoreOwnershipTest {
     assertArrayEquals(DATA, store.get("packs/a"));
     assertFails(Kind.NOT_OWNER, () -> restored.forWriting(1));
     assertFails(Kind.NOT_OWNER, () -> store.delete("packs/a"));
-    assertFails(Kind.NOT_OWNER, () -> setup(RESTORED).claim(info, List.of(info)));
+    assertFails(Kind.NOT_OWNER, () -> setup(RESTORED).claim(info, List.of(info), true));
     setup(RESTORED).release(info);
+    restored.testWriting(1);
     registry(ORIGINAL).forWriting(1);
 
     restored.takeOwnership(1);
@@ -92,7 +93,7 @@ class StoreOwnershipTest {
     assertFails(Kind.UNAVAILABLE, () -> store.stat("packs/a"));
     assertFails(Kind.UNAVAILABLE, () -> store.list("packs/", "", 1));
 
-    setup(RESTORED).claim(info, List.of(info));
+    setup(RESTORED).claim(info, List.of(info), true);
 
     assertFails(Kind.NOT_FOUND, () -> store.get("packs/a"));
     registry.forWriting(1);
@@ -115,11 +116,11 @@ class StoreOwnershipTest {
   void aLocationIsNotAddedTwiceOrOverOldData() throws IOException {
     Path link = Files.createSymbolicLink(dir.resolve("link"), dir.resolve("nas"));
     var alias = new StoreDescriptor(0, "alias", "file:" + link, "", "", "");
-    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(alias, List.of(info)));
+    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(alias, List.of(info), false));
 
     registry(ORIGINAL).forWriting(1).put("packs/a", DATA, 3, false);
     setup(ORIGINAL).release(info);
-    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(info, List.of()));
+    assertFails(Kind.EXISTS, () -> setup(ORIGINAL).claim(info, List.of(), false));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.skerry.testkit.backup;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
@@ -81,8 +82,10 @@ class P1StoreBackupTest {
     CliRun.Result damaged = cli.run(List.of("backup", "verify", "--quick"));
     assertEquals(1, damaged.exitCode());
     assertTrue(damaged.out().contains("/demo: packs/" + pack.getFileName()), damaged::toString);
+    assertTrue(cli.succeed("backup", "list").contains(" damaged "));
     await().atMost(TIMEOUT).until(() -> Files.exists(pack));
     cli.succeed("backup", "verify");
+    assertFalse(cli.succeed("backup", "list").contains(" damaged "));
 
     Path other = objects("packs").getFirst();
     Files.delete(other);

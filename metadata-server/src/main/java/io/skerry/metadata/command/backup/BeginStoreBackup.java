@@ -36,8 +36,8 @@ public record BeginStoreBackup(long nowMillis, Caller caller, int store, long un
     ClusterIdentity cluster = state.clusterIdentity();
     if (cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN) {
       throw notPermitted(
-          "A restored cluster does not write to stores until you run: skerry backup"
-              + " finalize-restore");
+          "A restored cluster does not write to stores; unless this is a rehearsal, first run:"
+              + " skerry backup finalize-restore");
     }
     BackupSites.requireAllPermit(state, store);
     boolean scheduled = caller.principal().equals(Backup.SCHEDULER);

@@ -42,8 +42,7 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     if (check(state).isPresent()) {
       return Outcome.done();
     }
-    Optional<ExternalStore> removed =
-        state.scanAll(ExternalStore.all()).stream().filter(this::hasSameLocation).findFirst();
+    Optional<ExternalStore> removed = predecessor(state);
     long id = removed.isPresent() ? removed.get().id() : state.next(Counter.Kind.STORE, 0);
     state.put(withId(Math.toIntExact(id)));
     return Outcome.done(id);
@@ -77,6 +76,11 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
       throw invalid("a cluster can have at most " + MAX_STORES + " stores");
     }
     return Optional.empty();
+  }
+
+  /// Returns the store that is or was at the same location.
+  public Optional<ExternalStore> predecessor(StateReader state) {
+    return state.scanAll(ExternalStore.all()).stream().filter(this::hasSameLocation).findFirst();
   }
 
   private boolean hasSameLocation(ExternalStore other) {

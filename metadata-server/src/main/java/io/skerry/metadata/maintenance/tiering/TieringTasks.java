@@ -38,9 +38,11 @@ public final class TieringTasks {
   private static final Logger LOG = LoggerFactory.getLogger(TieringTasks.class);
   private static final Duration LISTING_INTERVAL = Duration.ofDays(1);
 
-  /// Delay of a listing after a failure, or after the deletion of a pack that was never committed,
-  /// whose upload may still arrive.
-  private static final Duration LISTING_RETRY = Duration.ofMinutes(2);
+  private static final Duration LISTING_RETRY = Duration.ofSeconds(10);
+
+  /// Delay of a listing after the deletion of a pack that was never committed, whose upload may
+  /// still arrive.
+  private static final Duration LATE_UPLOAD = Duration.ofMinutes(2);
 
   private static final Parallel DELETIONS = new Parallel(8);
 
@@ -120,7 +122,7 @@ public final class TieringTasks {
     deleteObjects(store, ids);
     submit(List.of(new ForgetPacks(ids)));
     if (packs.stream().anyMatch(pack -> pack.content().equals(Pack.Content.NONE))) {
-      Listing soon = Listing.in(LISTING_RETRY, "");
+      Listing soon = Listing.in(LATE_UPLOAD, "");
       listings.merge(
           store, soon, (planned, _) -> planned.dueNanos() - soon.dueNanos() < 0 ? planned : soon);
     }

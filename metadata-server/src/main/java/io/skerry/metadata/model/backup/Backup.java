@@ -38,7 +38,9 @@ public record Backup(
     UPLOADING(2),
     /// The metadata is being read, and all deleted chunks are retained.
     SCANNING(0),
-    COMPLETE(1);
+    COMPLETE(1),
+    /// Complete, but found to be missing or corrupt in its store. It still pins its packs.
+    DAMAGED(3);
 
     private final int number;
 
@@ -92,7 +94,7 @@ public record Backup(
   }
 
   public boolean complete() {
-    return phase == Phase.COMPLETE;
+    return phase == Phase.COMPLETE || phase == Phase.DAMAGED;
   }
 
   /// Returns whether storage nodes must retain the chunks that it references.

@@ -188,16 +188,23 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         () -> {
           // Markers first: if a store fails, nothing is deleted and the request can be repeated.
           if (resolver.snapshot().isRestorePending()) {
-            resolver.snapshot().stores().forEach(this::takeOwnership);
+            // All or none, so that a failure does not lock the original out of some stores.
+            List<ExternalStore> all = resolver.snapshot().stores();
+            all.forEach(store -> takeOver(store, stores::testWriting));
+            all.forEach(store -> takeOver(store, stores::takeOwnership));
           }
           mutations.submit(root, caller, request.getId(), new FinalizeRestore(caller));
           return FinalizeRestoreReply.getDefaultInstance();
         });
   }
 
-  private void takeOwnership(ExternalStore store) {
+  private interface TakeoverStep {
+    void run(int store) throws StoreException;
+  }
+
+  private static void takeOver(ExternalStore store, TakeoverStep step) {
     try {
-      stores.takeOwnership(store.id());
+      step.run(store.id());
     } catch (StoreException e) {
       throw RpcException.invalid(
           "the restore was not finalized: cannot take over "
@@ -271,6 +278,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         .setExpiresAtMillis(expires ? row.expiresAtMillis() : 0)
         .setCreatedBy(row.createdBy())
         .setComplete(row.complete())
+        .setDamaged(row.phase() == Backup.Phase.DAMAGED)
         .setLocation(row.store() == 0 ? row.location() : "")
         .setStore(storeName(root, row.store()))
         .setScheduled(row.isStartedBySchedule())

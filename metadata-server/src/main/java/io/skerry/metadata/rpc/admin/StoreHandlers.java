@@ -81,15 +81,17 @@ public final class StoreHandlers implements BindableService {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     var command = new AddStore(caller, parse(request.getStore()));
-    if (calls.read(root, command::check).isPresent() && resolver.snapshot().isRestorePending()) {
+    var _ = calls.read(root, command::check);
+    if (resolver.snapshot().isRestorePending()) {
       throw RpcException.invalid(
-          "the store is already added; skerry backup finalize-restore makes it writable");
+          "a restored cluster does not write to stores; unless this is a rehearsal, first run:"
+              + " skerry backup finalize-restore");
     }
     StoreDescriptor store = RootGroupSnapshot.info(command.store());
     return Audit.recordChange(
         ("AddStore " + store.name() + " " + store.url() + " " + store.endpoint()).strip(),
         () -> {
-          List<String> warnings = claim(store);
+          List<String> warnings = claim(store, calls.read(root, command::predecessor).isPresent());
           GroupCalls.Applied applied = mutations.submit(root, caller, request.getId(), command);
           return AddStoreReply.newBuilder()
               .setCreated(!applied.outcome().ids().isEmpty())
@@ -121,9 +123,9 @@ public final class StoreHandlers implements BindableService {
     }
   }
 
-  private List<String> claim(StoreDescriptor store) {
+  private List<String> claim(StoreDescriptor store, boolean known) {
     try {
-      return setup.claim(store, resolver.snapshot().storeDescriptors());
+      return setup.claim(store, resolver.snapshot().storeDescriptors(), known);
     } catch (StoreException e) {
       throw RpcException.invalid("cannot add " + e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.backup.BackupVerifier;
+import io.skerry.metadata.command.backup.RecordBackupCheck;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.tiering.SuspectPacks;
 import io.skerry.metadata.model.backup.Backup;
@@ -53,8 +54,26 @@ final class VerificationCalls implements AutoCloseable {
     if (!backup.complete()) {
       throw RpcException.invalid("Backup " + id + " is still in progress; see skerry backup list");
     }
-    return cursors.page(
-        request.getCursorId(), request.getPartNumber(), () -> start(backup, request.getQuick()));
+    VerifyBackupReply page =
+        cursors.page(
+            request.getCursorId(),
+            request.getPartNumber(),
+            () -> start(backup, request.getQuick()));
+    // Data that was lost before the backup is not the backup's fault.
+    boolean damaged =
+        page.getDamageList().stream().anyMatch(it -> it.hasPack() || it.getNamespace().isEmpty());
+    boolean intact =
+        page.getLast()
+            && page.getDamageCount() == 0
+            && page.getFailure().isEmpty()
+            && !request.getQuick();
+    if (damaged || intact) {
+      var _ =
+          shared
+              .mutations()
+              .submitWithoutSession(root, Caller.SERVICE, new RecordBackupCheck(id, damaged));
+    }
+    return page;
   }
 
   private VerificationSource start(Backup backup, boolean quick) {

@@ -10,6 +10,8 @@ import java.util.Optional;
 /// @param expires end of the retention period; empty if it is kept until released or superseded
 /// @param createdBy the user that created it
 /// @param complete whether it was written completely
+/// @param damaged whether it was later found missing or corrupt in its store; a full verification
+///   that finds no damage clears this
 /// @param scheduled whether the schedule took it, and releases it when newer ones supersede it
 /// @param location `SERVER:PATH` of a scheduled metadata backup; empty for other backups
 /// @param store the external store that holds its metadata and file data; empty if it contains only
@@ -22,6 +24,7 @@ public record BackupStatus(
     Optional<Instant> expires,
     String createdBy,
     boolean complete,
+    boolean damaged,
     boolean scheduled,
     Optional<String> location,
     Optional<String> store,

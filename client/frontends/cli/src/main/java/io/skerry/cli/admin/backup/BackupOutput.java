@@ -14,7 +14,7 @@ final class BackupOutput {
 
   static String state(BackupStatus backup) {
     if (backup.complete()) {
-      return "complete";
+      return backup.damaged() ? "damaged" : "complete";
     } else if (backup.remainingBytes() > 0) {
       return Quantity.formatBytes(backup.remainingBytes()) + " to upload";
     }

@@ -219,6 +219,7 @@ final class BackupCalls implements Backups {
         Optional.of(info.getExpiresAtMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
         info.getCreatedBy(),
         info.getComplete(),
+        info.getDamaged(),
         info.getScheduled(),
         nonEmpty(info.getLocation()),
         nonEmpty(info.getStore()),
