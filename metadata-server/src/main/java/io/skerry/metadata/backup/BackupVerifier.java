@@ -102,6 +102,12 @@ public final class BackupVerifier {
         read(rows -> checkChunks(rows, lostChunks));
       }
     } catch (InvalidBackupException e) {
+      if (e.needsAnotherKey()) {
+        throw new IOException(
+            "the servers no longer have its master key; it can be restored only with an older key"
+                + " file, so create a new backup",
+            e);
+      }
       return List.of(new Damage("", Optional.empty(), e.reason()));
     } catch (StoreException e) {
       if (!e.isDamage()) {

@@ -6,6 +6,8 @@ import java.io.IOException;
 final class InvalidBackupException extends IOException {
   private static final long serialVersionUID = 1;
 
+  static final String OTHER_KEY = "encrypted with a different master key";
+
   private final String reason;
 
   InvalidBackupException(String backup, String reason) {
@@ -16,6 +18,11 @@ final class InvalidBackupException extends IOException {
   InvalidBackupException(String backup, String reason, Exception cause) {
     this(backup, reason);
     initCause(cause);
+  }
+
+  /// Returns whether the backup may be intact.
+  boolean needsAnotherKey() {
+    return reason.equals(OTHER_KEY);
   }
 
   String reason() {

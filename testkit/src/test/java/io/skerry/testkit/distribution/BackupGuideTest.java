@@ -47,6 +47,7 @@ class BackupGuideTest {
       skerry snapshot create data monday
       as alice 'rm team/small; head -c 2M /dev/urandom >team/large; skerry sync team /data/team'
       inventory before && cmp before/oldest before/monday/large
+      mkdir usb && skerry store add usb file:$PWD/usb && skerry backup create --store usb
       """;
 
   private static final String CHECK_REHEARSAL =
@@ -68,7 +69,7 @@ class BackupGuideTest {
       as bob 'skerry cat /data/team/private'    # fails with "Permission denied"
       as bob 'skerry rm /data/team/note'        # fails with "Permission denied"
       as alice 'skerry sync team /data/team && skerry cat /data/team/later' # prints "later"
-      skerry backup finalize-restore            # fails with "--yes"
+      skerry backup finalize-restore            # fails with "backup 1 in store usb"
       """;
 
   /// The restored server takes backups again, and no longer depends on the store.

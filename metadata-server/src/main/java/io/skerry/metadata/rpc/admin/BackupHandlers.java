@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.backup.BackupRetention;
 import io.skerry.metadata.backup.StoreBackupRunner;
+import io.skerry.metadata.backup.StoredBackups;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.backup.BeginBackup;
 import io.skerry.metadata.command.backup.BeginStoreBackup;
@@ -52,6 +53,7 @@ import io.skerry.proto.rpc.SetBackupScheduleReply;
 import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreException;
+import io.skerry.store.StoreKeys.BackupKey;
 import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.util.HashSet;
@@ -183,6 +185,9 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     var _ = calls.read(root, view -> view.index());
+    if (request.getDryRun()) {
+      return previewFinalization(resolver.snapshot());
+    }
     return Audit.recordChange(
         "FinalizeRestore",
         () -> {
@@ -196,6 +201,31 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
           mutations.submit(root, caller, request.getId(), new FinalizeRestore(caller));
           return FinalizeRestoreReply.getDefaultInstance();
         });
+  }
+
+  private FinalizeRestoreReply previewFinalization(RootGroupSnapshot rows) {
+    FinalizeRestoreReply.Builder reply = FinalizeRestoreReply.newBuilder();
+    for (ExternalStore store : rows.isRestorePending() ? rows.stores() : List.<ExternalStore>of()) {
+      List<BackupKey> known =
+          rows.backups().stream()
+              .filter(it -> it.store() == store.id())
+              .map(StoredBackups::keyOf)
+              .toList();
+      takeOver(store, stores::testWriting);
+      takeOver(
+          store,
+          id ->
+              new StoredBackups(stores.forReading(id))
+                  .list().stream()
+                      .filter(key -> !known.contains(key))
+                      .forEach(
+                          key ->
+                              reply
+                                  .addUnknownBackupsBuilder()
+                                  .setStore(store.name())
+                                  .setId(key.id())));
+    }
+    return reply.build();
   }
 
   private interface TakeoverStep {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// Backups. A backup in an external store contains metadata and file data. A backup file contains
@@ -100,4 +101,10 @@ public interface Backups {
   /// @throws SkerryException if the cluster was not restored, or a store is unavailable or
   ///   read-only; nothing is deleted then
   void finalizeRestore() throws SkerryException;
+
+  /// Returns the IDs of the backups that [#finalizeRestore] would delete, by the name of their
+  /// store.
+  ///
+  /// @throws SkerryException if a store is unavailable or read-only
+  Map<String, List<Long>> backupsDeletedByFinalizing() throws SkerryException;
 }

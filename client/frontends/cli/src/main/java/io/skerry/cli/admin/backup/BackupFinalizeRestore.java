@@ -4,6 +4,7 @@ import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.DeleteConfirmation;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,12 +24,19 @@ public final class BackupFinalizeRestore extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    String backups =
+        cluster.backups().backupsDeletedByFinalizing().entrySet().stream()
+            .flatMap(
+                store ->
+                    store.getValue().stream()
+                        .map(id -> ", backup " + id + " in store " + store.getKey()))
+            .collect(Collectors.joining());
     confirmation.require(
         terminal(),
         "finalize",
-        "the data written after the restored backup and every backup that skerry backup list does"
-            + " not show, and locks the original cluster out of its stores (never do this in a"
-            + " rehearsal)");
+        "the data written after the restored backup"
+            + backups
+            + ", and locks the original cluster out of its stores (never do this in a rehearsal)");
     cluster.backups().finalizeRestore();
     printLine("restore finalized; unreferenced data is being deleted");
   }

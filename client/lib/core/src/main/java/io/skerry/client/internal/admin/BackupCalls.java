@@ -28,6 +28,7 @@ import io.skerry.proto.rpc.ReadBackupRequest;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
 import io.skerry.proto.rpc.RepairPacksRequest;
 import io.skerry.proto.rpc.SetBackupScheduleRequest;
+import io.skerry.proto.rpc.UnknownBackup;
 import io.skerry.proto.rpc.VerifyBackupReply;
 import io.skerry.proto.rpc.VerifyBackupRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -310,6 +312,20 @@ final class BackupCalls implements Backups {
         .setKeep(schedule.keep())
         .setStore(schedule.store().orElse(""));
     calls.administer(BackupServiceGrpc.getSetScheduleMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public Map<String, List<Long>> backupsDeletedByFinalizing() throws SkerryException {
+    var request = FinalizeRestoreRequest.newBuilder().setDryRun(true).build();
+    return calls
+        .queryCluster(BackupServiceGrpc.getFinalizeRestoreMethod(), request)
+        .getUnknownBackupsList()
+        .stream()
+        .collect(
+            Collectors.groupingBy(
+                UnknownBackup::getStore,
+                TreeMap::new,
+                Collectors.mapping(UnknownBackup::getId, Collectors.toList())));
   }
 
   @Override
