@@ -149,8 +149,8 @@ final class StoreRestore {
     List<String> clusters = ObjectStores.clusters(location, spec.credentials());
     if (clusters.isEmpty()) {
       throw failure(
-          "no cluster's directory is directly below this URL; specify exactly the URL that was given"
-              + " to skerry store add, with its prefix and without the cluster's name");
+          "no cluster's directory is directly below this URL; specify exactly the URL that was"
+              + " given to skerry store add, with its prefix and without the cluster's name");
     }
     if (spec.cluster().filter(it -> !clusters.contains(it)).isPresent()) {
       throw failure(
