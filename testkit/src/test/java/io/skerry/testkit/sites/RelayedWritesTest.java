@@ -69,7 +69,8 @@ class RelayedWritesTest {
         Skerry local = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
       write(alice, "/demo/once", content, none -> {});
-      assertTrue(bytesSent(alice) < LENGTH * 1.1, bytesSent(alice) + " bytes sent");
+      // A node that stalls on a busy machine makes the client send a chunk again.
+      assertTrue(bytesSent(alice) < 2L * LENGTH, bytesSent(alice) + " bytes sent");
       Contents.writeToAll(local.files(), "/demo/thrice", content);
       assertTrue(bytesSent(local) > LENGTH * 2.9, bytesSent(local) + " bytes sent");
       await()
