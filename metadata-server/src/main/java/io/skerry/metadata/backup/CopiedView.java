@@ -1,10 +1,12 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.metadata.fsck.ChunkAvailability;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,12 @@ record CopiedView(View files, View copies, int store) implements View {
   /// Returns whether a backup needs the chunk's data to be in its store.
   static boolean needsCopy(Chunk chunk) {
     return chunk.liveBytes() > 0 && !chunk.isInline() && chunk.partOf().isEmpty();
+  }
+
+  /// Returns whether a backup has to wait for the upload of a chunk. It does not wait for a lost
+  /// one, because a single damaged file would then prevent all backups.
+  static boolean awaitsCopy(StateReader state, Chunk chunk, int store) {
+    return chunk.tier().canBeCopiedTo(store) && !ChunkAvailability.isLost(state, chunk);
   }
 
   @Override
@@ -45,7 +53,7 @@ record CopiedView(View files, View copies, int store) implements View {
     Chunk later =
         copies
             .get(chunk.key())
-            .filter(it -> !it.tier().canBeCopiedTo(store))
+            .filter(it -> !awaitsCopy(copies, it, store))
             .orElseThrow(
                 () -> new IllegalStateException("chunk " + chunk.id() + " is not in the store"));
     return (R) chunk.withCopies(later.copies());

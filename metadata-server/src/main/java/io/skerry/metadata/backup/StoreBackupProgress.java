@@ -1,9 +1,8 @@
 package io.skerry.metadata.backup;
 
-import io.skerry.metadata.query.StoreBacklog;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// What the root group leader remembers about an unfinished backup to an external store.
 /// Thread-safe.
@@ -13,12 +12,17 @@ final class StoreBackupProgress {
   private static final long MAX_RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
   private long cutoffMillis;
-  private OptionalLong oldestMillis = OptionalLong.empty();
+  private Optional<Awaited> oldest = Optional.empty();
   private long fewestChunks;
   private long progressNanos = System.nanoTime();
   private Optional<String> failure = Optional.empty();
   private long failedNanos;
   private long retryNanos;
+
+  /// The oldest chunk that the store lacks, not counting lost ones.
+  ///
+  /// @param downNodes names of the storage nodes without which it cannot be read
+  record Awaited(long committedAtMillis, List<String> downNodes) {}
 
   /// Makes the upload phase include the chunks that were committed up to this time.
   synchronized void extendTo(long millis) {
@@ -26,11 +30,11 @@ final class StoreBackupProgress {
   }
 
   /// Records the backlog, and returns whether the upload phase is over.
-  synchronized boolean observe(StoreBacklog backlog) {
+  synchronized boolean observe(long chunks, Optional<Awaited> awaited) {
     // New writes also pass through the backlog, so a decrease alone is not progress.
-    if (!backlog.oldestMillis().equals(oldestMillis) || backlog.chunks() < fewestChunks) {
-      oldestMillis = backlog.oldestMillis();
-      fewestChunks = backlog.chunks();
+    if (!awaited.equals(oldest) || chunks < fewestChunks) {
+      oldest = awaited;
+      fewestChunks = chunks;
       progressNanos = System.nanoTime();
     }
     if (isUploading()) {
@@ -40,14 +44,20 @@ final class StoreBackupProgress {
   }
 
   synchronized boolean isUploading() {
-    return oldestMillis.isPresent() && oldestMillis.getAsLong() <= cutoffMillis;
+    return oldest.filter(it -> it.committedAtMillis() <= cutoffMillis).isPresent();
   }
 
   synchronized Optional<String> stall() {
+    if (isUploading() && !oldest.orElseThrow().downNodes().isEmpty()) {
+      return Optional.of(
+          ("some data is only on storage nodes that are down (%s); start them, or give it up with:"
+                  + " skerry node remove NAME --lost")
+              .formatted(String.join(", ", oldest.orElseThrow().downNodes())));
+    }
     return isUploading() && System.nanoTime() - progressNanos > STALL.toNanos()
         ? Optional.of(
-            ("some data has not been uploaded for over %d minutes; see skerry health, and skerry"
-                    + " fsck --data for unreadable files")
+            ("some data has not been uploaded for over %d minutes; see skerry health and the"
+                    + " workers' logs")
                 .formatted(STALL.toMinutes()))
         : Optional.empty();
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.backup;
 
 import io.skerry.metadata.command.backup.CompleteStoreBackup;
 import io.skerry.metadata.command.backup.SetBackupPhase;
+import io.skerry.metadata.fsck.ChunkAvailability;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.RowRange;
@@ -12,6 +13,7 @@ import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.query.StoreBacklog;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.store.ObjectStore;
@@ -19,6 +21,8 @@ import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,7 +138,7 @@ public final class StoreBackupRunner {
     try {
       if (!state.isBackingOff()) {
         ObjectStore target = stores.forWriting(backup.store());
-        if (state.observe(backlog(groups, backup.store()))) {
+        if (state.observe(backlog(groups, backup.store()).chunks(), oldest(backup.store()))) {
           for (GroupReplica group : groups.data()) {
             requirePacks(group, backup.store(), new ListedPacks(target));
           }
@@ -150,6 +154,36 @@ public final class StoreBackupRunner {
       state.recordFailure(reason);
     }
     setPhase(backup.id(), Backup.Phase.UPLOADING);
+  }
+
+  /// Returns the oldest chunk that a backup to the store has to wait for.
+  private Optional<StoreBackupProgress.Awaited> oldest(int store) {
+    List<StoreBackupProgress.Awaited> candidates = new ArrayList<>();
+    for (GroupReplica group : groups.data()) {
+      try (View view = group.appliedView()) {
+        for (TierTotal tier : StoreBacklog.tiers(view, store)) {
+          firstAwaited(view, tier, store)
+              .map(
+                  chunk ->
+                      new StoreBackupProgress.Awaited(
+                          chunk.committedAtMillis(), ChunkAvailability.awaitedNodes(view, chunk)))
+              .ifPresent(candidates::add);
+        }
+      }
+    }
+    return candidates.stream().min(Comparator.comparingLong(it -> it.committedAtMillis()));
+  }
+
+  private static Optional<Chunk> firstAwaited(View view, TierTotal tier, int store) {
+    List<TierIndex> next = view.scan(tier.entries(), 1);
+    while (!next.isEmpty()) {
+      Chunk chunk = view.get(Chunk.key(next.getFirst().chunk())).orElseThrow();
+      if (CopiedView.awaitsCopy(view, chunk, store)) {
+        return Optional.of(chunk);
+      }
+      next = view.scan(tier.entries().after(next.getFirst().key()), 1);
+    }
+    return Optional.empty();
   }
 
   /// Keeps a backup from relying on packs that have vanished, as when a disk was replaced. The data
@@ -224,11 +258,15 @@ public final class StoreBackupRunner {
       throws InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
-      Optional<Chunk> chunk = replica.readApplied(view -> view.get(Chunk.key(id)));
-      if (chunk.isPresent() && !chunk.get().tier().canBeCopiedTo(backup.store())) {
+      Optional<Boolean> awaited =
+          replica.readApplied(
+              view ->
+                  view.get(Chunk.key(id))
+                      .map(chunk -> CopiedView.awaitsCopy(view, chunk, backup.store())));
+      if (awaited.equals(Optional.of(false))) {
         return true;
       }
-      if (chunk.isEmpty()
+      if (awaited.isEmpty()
           || System.nanoTime() - startNanos > CHUNK_TIMEOUT.toNanos()
           || unfinished(backup.id()).isEmpty()) {
         return false;

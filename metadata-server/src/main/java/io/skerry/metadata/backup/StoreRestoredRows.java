@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
@@ -68,10 +69,11 @@ public record StoreRestoredRows(
   }
 
   /// The backup did not protect copies in other stores from deletion. A chunk without a copy in
-  /// this store was already lost, and keeps its damaged copies.
+  /// this store was already lost, and has only damaged copies.
   private Chunk onlyInStore(Chunk chunk) {
+    List<StoredCopy> copies = chunk.copyIn(store.id()).map(List::of).orElse(chunk.copies());
     return chunk
-        .withCopies(chunk.copyIn(store.id()).map(List::of).orElse(chunk.copies()))
+        .withCopies(copies.isEmpty() ? List.of(StoredCopy.absent(store.id(), chunk)) : copies)
         .asExternal();
   }
 

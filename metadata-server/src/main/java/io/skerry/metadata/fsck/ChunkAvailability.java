@@ -10,6 +10,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /// contact them.
 ///
 /// @param excludedNodes nodes to treat as down
-record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
+public record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
   /// The reason why a chunk may be unreadable.
   enum Kind {
     /// Only members that are being replaced are up, and it is unknown whether they store the chunk.
@@ -41,6 +42,27 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
 
   /// @param nodes nodes that may store the chunk, or whose recovery would help
   record Problem(Kind kind, List<Node> nodes) {}
+
+  /// Returns whether a chunk has no intact copy in a store, and no good replica on a storage node
+  /// that is up or may return. The chunk must not be inline.
+  public static boolean isLost(StateReader state, Chunk chunk) {
+    return chunk.intactCopies().isEmpty()
+        && !new ChunkAvailability(state, Collections.emptySet())
+            .isReadableFrom(chunk, replica -> !replica.node().isRemoved());
+  }
+
+  /// Returns the names of the nodes that are down, if the chunk cannot be read without them.
+  public static List<String> awaitedNodes(StateReader state, Chunk chunk) {
+    var availability = new ChunkAvailability(state, Collections.emptySet());
+    return !chunk.intactCopies().isEmpty() || availability.isReadableFrom(chunk, Replica::up)
+        ? List.of()
+        : availability
+            .nodes(chunk, replica -> !replica.up() && !replica.node().isRemoved())
+            .stream()
+            .map(Node::name)
+            .distinct()
+            .toList();
+  }
 
   /// Returns an empty list if the chunk's data is available.
   List<Problem> problems(Chunk chunk) {

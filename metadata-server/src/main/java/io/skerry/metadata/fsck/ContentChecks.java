@@ -138,6 +138,9 @@ final class ContentChecks {
   }
 
   private void checkCopy(Chunk chunk, StoredCopy copy) {
+    if (copy.equals(StoredCopy.absent(copy.store(), chunk))) {
+      return;
+    }
     context.require(
         context
             .get(Pack.key(copy.pack()))

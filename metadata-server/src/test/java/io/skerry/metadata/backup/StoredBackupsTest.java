@@ -10,9 +10,11 @@ import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.ClusterIdentity.OrphanPolicy;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.security.KeyStore;
@@ -22,6 +24,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
+import io.skerry.proto.types.Role;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
 import io.skerry.store.ObjectSummary;
@@ -152,9 +155,24 @@ class StoredBackupsTest {
   @Test
   void failedAttemptLeavesNothing() throws IOException {
     assertThrows(IOException.class, () -> write(KEY.id(), 5, () -> false));
-    put(copies, chunk(1, 0));
+    putOnlyReplicaOnNodeThatIsDown();
     assertThrows(IllegalStateException.class, () -> write(KEY.id(), 5, () -> true));
     assertEquals(List.of(), objects());
+  }
+
+  @Test
+  void lostChunkIsOmittedAndReported() throws IOException {
+    putOnlyReplicaOnNodeThatIsDown();
+    put(copies, new PlacementGroup(1, 2, List.of()));
+    write(KEY.id(), 5, () -> true);
+    String damage = verify(/* quick= */ true).getFirst();
+    assertTrue(damage.contains("1 chunk(s) were already lost"), damage);
+  }
+
+  private void putOnlyReplicaOnNodeThatIsDown() {
+    var location = new Node.Location("a", "r1");
+    var node = new Node(4, "s1", Role.STORAGE, location, "h:3", false, new Node.Space(1, 1));
+    put(copies, chunk(1, 0), node, new PlacementGroup(1, 1, List.of(node.id())));
   }
 
   @Test

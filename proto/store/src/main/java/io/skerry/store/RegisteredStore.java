@@ -196,10 +196,6 @@ final class RegisteredStore implements ObjectStore {
         });
   }
 
-  void reportFailure(String message) {
-    failure = Optional.of(new Failure(System.nanoTime(), message));
-  }
-
   @Override
   public Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     return write(store -> store.put(key, data, length, overwrite));
@@ -222,7 +218,7 @@ final class RegisteredStore implements ObjectStore {
       return result;
     } catch (StoreException e) {
       if (e.kind() != Kind.EXISTS && !Thread.currentThread().isInterrupted()) {
-        reportFailure(e.getMessage());
+        failure = Optional.of(new Failure(System.nanoTime(), e.getMessage()));
         suspect = true;
       }
       throw e;

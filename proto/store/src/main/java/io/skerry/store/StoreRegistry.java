@@ -94,12 +94,6 @@ public final class StoreRegistry implements AutoCloseable {
     store(id).takeOwnership();
   }
 
-  /// Reports a failed task in the status, until a write succeeds or five minutes have passed.
-  /// Failed writes and deletions are reported without this call.
-  public void reportFailure(int id, String message) {
-    Optional.ofNullable(stores.get(id)).ifPresent(store -> store.reportFailure(message));
-  }
-
   /// Returns the status of each store whose marker has been checked. Does not block.
   public List<StoreStatus> status() {
     return stores.values().stream().flatMap(store -> store.status().stream()).toList();

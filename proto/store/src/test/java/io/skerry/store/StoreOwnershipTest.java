@@ -3,6 +3,7 @@ package io.skerry.store;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -126,8 +127,10 @@ class StoreOwnershipTest {
   @Test
   void aFailureIsReportedUntilAWriteSucceedsOrTheStoreIsRemoved() throws StoreException {
     StoreRegistry registry = registry(ORIGINAL);
-    registry.reportFailure(1, "full");
-    assertEquals("full", registry.status().getFirst().problem());
+    registry.forWriting(1).put("packs/file", DATA, 3, false);
+    assertThrows(
+        StoreException.class, () -> registry.forWriting(1).put("packs/file/a", DATA, 3, false));
+    assertNotEquals("", registry.status().getFirst().problem());
 
     registry.forWriting(1).put("packs/a", DATA, 3, false);
     assertEquals("", registry.status().getFirst().problem());

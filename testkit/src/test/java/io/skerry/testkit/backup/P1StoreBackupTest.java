@@ -56,13 +56,20 @@ class P1StoreBackupTest {
       assertTrue(backups.await(first, TIMEOUT, _ -> {}).complete());
 
       long stored = size(objects("cold"));
+      List<Path> earlierPacks = objects("packs");
       write(admin.files(), FILES / 100, FILES);
       String created = cli.succeed("backup", "create", "--store", "cold");
       assertTrue(created.startsWith("backup 2: complete"), created);
       long added = size(objects("cold")) - stored;
       assertTrue(added <= FILES * FILE_BYTES * 0.03, added + " bytes");
 
-      verifyAndRepair(cli);
+      // An earlier pack may be unused, because the failover interrupted its upload.
+      verifyAndRepair(
+          cli,
+          objects("packs").stream()
+              .filter(it -> !earlierPacks.contains(it))
+              .findAny()
+              .orElseThrow());
       cli.succeed("namespace", "set", "demo", "trash=disabled", "versions=0");
       supersedeWhileFilesChange(backups, admin.files());
     }
@@ -75,22 +82,22 @@ class P1StoreBackupTest {
             i -> Contents.overwrite(files, "/demo/file-" + i, Contents.of(seed + i, FILE_BYTES)));
   }
 
-  private void verifyAndRepair(CliRun cli) throws IOException {
+  private static void verifyAndRepair(CliRun cli, Path pack) throws IOException {
     assertTrue(cli.succeed("backup", "verify").startsWith("backup 2 is intact"));
-    Path pack = objects("packs").getLast();
+    cli.succeed("job", "pause", "tiering", "1h");
     Files.delete(pack);
     CliRun.Result damaged = cli.run(List.of("backup", "verify", "--quick"));
     assertEquals(1, damaged.exitCode());
     assertTrue(damaged.out().contains("/demo: packs/" + pack.getFileName()), damaged::toString);
     assertTrue(cli.succeed("backup", "list").contains(" damaged "));
+    cli.succeed("job", "resume", "tiering");
     await().atMost(TIMEOUT).until(() -> Files.exists(pack));
     cli.succeed("backup", "verify");
     assertFalse(cli.succeed("backup", "list").contains(" damaged "));
 
-    Path other = objects("packs").getFirst();
-    Files.delete(other);
+    Files.delete(pack);
     cli.succeed("backup", "create", "--store", "cold");
-    assertTrue(Files.exists(other));
+    assertTrue(Files.exists(pack));
   }
 
   private void supersedeWhileFilesChange(Backups backups, FileSystem files) throws IOException {

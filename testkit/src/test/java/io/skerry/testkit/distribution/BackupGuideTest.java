@@ -80,6 +80,24 @@ class BackupGuideTest {
       skerry cat /data/team/large | cmp - before/team/large
       """;
 
+  /// A disk corrupts a file before its first backup. The file stays in the trash when deleted.
+  private static final String LOSE_FILE =
+      """
+      serve --port 0 && cp skerry-data/keys/master.key safe
+      head -c 1M /dev/urandom >file && skerry put file /data/corrupt
+      find skerry-data/nodes/s1/data -name '*.sst' -size +1000k >segment && test -s segment
+      dd if=/dev/zero of=$(cat segment) bs=1k seek=500 count=1 conv=notrunc
+      skerry put file /data/intact && skerry store add nas file:$PWD/nas
+      skerry backup create --store nas          # prints "no known good replica"
+      skerry backup verify                      # fails with "1 chunk(s) were already lost"
+      kill -9 $!; wait $!; rm -r skerry-data
+      skerry backup restore file:$PWD/nas --master-key safe/master.key --dir skerry-data && serve
+      skerry cat /data/intact | cmp - file
+      skerry cat /data/corrupt                  # fails with "store nas"
+      skerry fsck --data                        # fails with "/data/corrupt"
+      skerry backup finalize-restore --yes && skerry backup create --store nas && skerry fsck
+      """;
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
@@ -104,6 +122,11 @@ class BackupGuideTest {
             blocks.get(4),
             CHECK_SUCCESSOR);
     Transcript.run(directory, script.lines().toList());
+  }
+
+  @Test
+  void corruptFileDoesNotPreventTheBackupOfOthers() throws Exception {
+    Transcript.run(directory, (PREAMBLE + LOSE_FILE).lines().toList());
   }
 
   private static String local(String commands) {

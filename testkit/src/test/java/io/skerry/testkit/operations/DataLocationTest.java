@@ -64,6 +64,7 @@ class DataLocationTest {
         cli.succeed("namespace", "set", "data", "store=cold", "keep-local=0s");
         await().atMost(TIMEOUT).until(() -> admin.files().dataLocation("/data").localBytes() == 0);
         assertPrints(cli, "stat /data/old", "Data: only in store cold");
+        assertPrints(cli, "stat --json /data/old", "\"dataLocation\":{\"localBytes\":0,");
         assertPrints(cli, "fsck --data", "0 problems");
 
         assertPrints(cli, "recall /data/needed", "/data/needed: recalled 100 KiB");

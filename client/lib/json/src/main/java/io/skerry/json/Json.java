@@ -63,6 +63,13 @@ public final class Json {
     return text.toString();
   }
 
+  /// Returns a record with one more key, for [#text].
+  public static Record withKey(Record record, String key, Object value) {
+    return new Extended(record, key, value);
+  }
+
+  private record Extended(Record record, String key, Object value) {}
+
   private void value(Object value) throws IOException {
     if (value instanceof Secret) {
       throw new IllegalStateException(value.getClass().getName() + " contains a secret");
@@ -154,11 +161,20 @@ public final class Json {
 
   private void object(Record record) throws IOException {
     out.writeStartObject();
+    fields(record);
+    out.writeEndObject();
+  }
+
+  private void fields(Record record) throws IOException {
+    if (record instanceof Extended extended) {
+      fields(extended.record());
+      field(extended.key(), extended.value());
+      return;
+    }
     for (Property property : Property.of(record.getClass())) {
       field(property.key(), property.read(record));
     }
     derivedFields(record);
-    out.writeEndObject();
   }
 
   /// Adds values that a record computes, so that readers need not repeat the computation.

@@ -4,6 +4,8 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.json.Json;
+import io.skerry.proto.types.DataLocation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -54,15 +56,20 @@ public final class StatCommand extends PathCommand {
   private void show(FileSystem files, RemotePath path) throws IOException {
     FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.NO_FOLLOW);
     if (json) {
-      printJson(status);
+      printJson(Json.withKey(status, "dataLocation", dataLocation(files, path, status)));
     } else if (format.isPresent()) {
       terminal().out().print(formatted(format.get(), status) + '\n');
     } else {
       print(status);
-      if (status.isRegular() && status.storedBytes() > 0) {
-        printLine("  Data: " + files.dataLocation(path.path()).summary());
-      }
+      dataLocation(files, path, status).ifPresent(it -> printLine("  Data: " + it.summary()));
     }
+  }
+
+  private static Optional<DataLocation> dataLocation(
+      FileSystem files, RemotePath path, FileStatus status) throws IOException {
+    return status.isRegular() && status.storedBytes() > 0
+        ? Optional.of(files.dataLocation(path.path()))
+        : Optional.empty();
   }
 
   private void print(FileStatus status) {

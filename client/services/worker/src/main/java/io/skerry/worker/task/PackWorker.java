@@ -20,9 +20,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes, checks or repairs one pack (ADR 0048). Holds at most twice its size in memory.
 final class PackWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(PackWorker.class);
+
   private static final int CONCURRENT_READS = 8;
 
   private final PackTask task;
@@ -51,9 +55,8 @@ final class PackWorker {
           case KIND_UNSPECIFIED, UNRECOGNIZED ->
               throw new IOException("this worker does not support the task");
         };
-    if (task.getKind() == PackTask.Kind.WRITE) {
-      unreadable.ifPresent(reason -> stores.reportFailure(task.getStore(), reason));
-    }
+    unreadable.ifPresent(
+        reason -> LOG.atWarn().addKeyValue("error", reason).log("a pack lacks unreadable chunks"));
     return result.addAllSuspectPacks(sources.damagedPacks()).build();
   }
 
@@ -111,7 +114,7 @@ final class PackWorker {
       if (blocks.isEmpty()) {
         unreadable =
             Optional.of(
-                "chunk %s cannot be read for upload (%s); see: skerry fsck --data"
+                "chunk %s: %s"
                     .formatted(PackSources.idOf(chunk.getChunk()), String.join("; ", failures)));
       }
       return blocks;
