@@ -45,7 +45,7 @@ public final class BackupFile implements AutoCloseable {
     try {
       this.cipher = new BackupCipher(masterKeys.unwrap(header.wrappedKey()), first);
     } catch (GeneralSecurityException e) {
-      throw invalidBackup(InvalidBackupException.OTHER_KEY, e);
+      throw InvalidBackupException.ofOtherKey(name, e);
     }
   }
 

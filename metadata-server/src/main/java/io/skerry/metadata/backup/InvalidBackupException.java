@@ -6,13 +6,17 @@ import java.io.IOException;
 final class InvalidBackupException extends IOException {
   private static final long serialVersionUID = 1;
 
-  static final String OTHER_KEY = "encrypted with a different master key";
-
   private final String reason;
+  private final boolean needsAnotherKey;
 
   InvalidBackupException(String backup, String reason) {
+    this(backup, reason, /* needsAnotherKey= */ false);
+  }
+
+  private InvalidBackupException(String backup, String reason, boolean needsAnotherKey) {
     super("backup " + backup + ": " + reason + "; nothing was restored");
     this.reason = reason;
+    this.needsAnotherKey = needsAnotherKey;
   }
 
   InvalidBackupException(String backup, String reason, Exception cause) {
@@ -20,9 +24,17 @@ final class InvalidBackupException extends IOException {
     initCause(cause);
   }
 
+  static InvalidBackupException ofOtherKey(String backup, Exception cause) {
+    var e =
+        new InvalidBackupException(
+            backup, "encrypted with a different master key", /* needsAnotherKey= */ true);
+    e.initCause(cause);
+    return e;
+  }
+
   /// Returns whether the backup may be intact.
   boolean needsAnotherKey() {
-    return reason.equals(OTHER_KEY);
+    return needsAnotherKey;
   }
 
   String reason() {

@@ -251,7 +251,7 @@ public final class KeyRing {
   }
 
   /// Reloads the key store, which may change while the server runs, and probes key services.
-  public void refresh() {
+  public synchronized void refresh() {
     try {
       boolean changed = masterKeys.refresh();
       if (changed) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +54,58 @@ public record StoreSetup(
       verify(store, objects, marker.encode());
     }
     return warnings;
+  }
+
+  /// Like [#claim], for the new location of a registered store whose objects were moved there or
+  /// have a new address. A copy is refused while the old location works, because it would miss the
+  /// objects that servers still write there.
+  ///
+  /// @throws StoreException `EXISTS` if the location does not hold the store, or only a copy
+  public List<String> relocate(
+      StoreDescriptor old, StoreDescriptor store, List<StoreDescriptor> registered)
+      throws StoreException {
+    try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
+      requireMoved(old, store, objects);
+      objects.put(StoreKeys.PROBE, new byte[1], 1, /* overwrite= */ true);
+      boolean isCopy = worksAndLacksProbe(old);
+      objects.delete(StoreKeys.PROBE);
+      if (isCopy) {
+        throw new StoreException(
+            Kind.EXISTS,
+            store,
+            ("this is a copy of %s, which is still in use; unmount or shut down that location,"
+                    + " complete the copy and try again")
+                .formatted(old.url()));
+      }
+    }
+    List<String> warnings = new ArrayList<>(claim(store, registered, /* known= */ true));
+    warnings.add(
+        ("the store was at %s; keep any objects there until skerry fsck --data and"
+                + " skerry backup verify succeed")
+            .formatted(old.url()));
+    return warnings;
+  }
+
+  private void requireMoved(StoreDescriptor old, StoreDescriptor store, ObjectStore objects)
+      throws StoreException {
+    String reason = "its objects are not here";
+    try {
+      if (OwnerMarker.read(objects).equals(Optional.of(new OwnerMarker(incarnation, old.name())))) {
+        return;
+      }
+    } catch (StoreException e) {
+      reason = "it cannot have moved here (" + e.getMessage() + ")";
+    }
+    throw new StoreException(
+        Kind.EXISTS, store, "the name already exists for %s, and %s".formatted(old.url(), reason));
+  }
+
+  private boolean worksAndLacksProbe(StoreDescriptor store) {
+    try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
+      return OwnerMarker.read(objects).isPresent() && objects.stat(StoreKeys.PROBE).isEmpty();
+    } catch (StoreException e) {
+      return false;
+    }
   }
 
   private void requireOwn(

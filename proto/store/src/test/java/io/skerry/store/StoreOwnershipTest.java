@@ -125,6 +125,28 @@ class StoreOwnershipTest {
   }
 
   @Test
+  void aStoreMovesOnlyToItsObjectsAndNotWhileTheOldLocationTakesWrites() throws IOException {
+    Path link = Files.createSymbolicLink(dir.resolve("link"), dir.resolve("nas"));
+    relocate(link);
+
+    Path copy = dir.resolve("copy");
+    assertFails(Kind.EXISTS, () -> relocate(copy));
+    Path marker = Path.of(setup(ORIGINAL).cluster(), StoreKeys.MARKER);
+    Files.createDirectories(copy.resolve(setup(ORIGINAL).cluster()));
+    assertFails(Kind.EXISTS, () -> relocate(copy));
+    Files.copy(link.resolve(marker), copy.resolve(marker));
+    assertFails(Kind.EXISTS, () -> relocate(copy));
+
+    Files.move(dir.resolve("nas"), dir.resolve("unmounted"));
+    assertEquals(1, relocate(copy).stream().filter(it -> it.contains(info.url())).count());
+  }
+
+  private List<String> relocate(Path target) throws StoreException {
+    var moved = new StoreDescriptor(1, "nas", "file:" + target, "", "", "");
+    return setup(ORIGINAL).relocate(info, moved, List.of(info));
+  }
+
+  @Test
   void aFailureIsReportedUntilAWriteSucceedsOrTheStoreIsRemoved() throws StoreException {
     StoreRegistry registry = registry(ORIGINAL);
     registry.forWriting(1).put("packs/file", DATA, 3, false);

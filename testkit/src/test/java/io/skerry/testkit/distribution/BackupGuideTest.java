@@ -83,7 +83,8 @@ class BackupGuideTest {
   /// A disk corrupts a file before its first backup. The file stays in the trash when deleted.
   private static final String LOSE_FILE =
       """
-      serve --port 0 && cp skerry-data/keys/master.key safe
+      serve --port 0 && skerry key add skerry-data/keys/master.key && skerry key rotate --master
+      cp skerry-data/keys/master.key safe
       head -c 1M /dev/urandom >file && skerry put file /data/corrupt
       find skerry-data/nodes/s1/data -name '*.sst' -size +1000k >segment && test -s segment
       dd if=/dev/zero of=$(cat segment) bs=1k seek=500 count=1 conv=notrunc

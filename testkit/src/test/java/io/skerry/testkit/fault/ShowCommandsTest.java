@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -191,7 +192,7 @@ class ShowCommandsTest {
     text("snapshot create same s");
     try (TestConsole console = new TestConsole(cluster, "admin")) {
       assertEquals(
-          json("stat /same/file").get(0),
+          ((ObjectNode) json("stat /same/file").get(0)).without("dataLocation"),
           console.get("/api/files/stat", "path", "/same/file").ok());
       assertEquals(
           json("snapshot list same"), console.get("/api/snapshots", "namespace", "same").ok());

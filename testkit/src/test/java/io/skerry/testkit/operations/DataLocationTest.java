@@ -35,11 +35,12 @@ class DataLocationTest {
   private static final byte[] CONTENT = Contents.of(1, 100 << 10);
 
   @TempDir Path home;
-  @TempDir Path store;
 
   @Test
   void recalledFileSurvivesTheLossOfTheStoreAndFsckListsTheOther() throws Exception {
     Path dir = home.resolve(".skerry");
+    Path first = Files.createDirectory(home.resolve("first"));
+    Path store = home.resolve("second");
     var options =
         new StandaloneDirectory.Options(Optional.empty(), Optional.of(0), Optional.empty(), false);
     try (StandaloneServer server = new StandaloneServer(new LocalLayout(dir), options, _ -> {})) {
@@ -60,11 +61,14 @@ class DataLocationTest {
         assertPrints(cli, "health", "lost with this machine: everything, including 200 KiB");
         assertPrints(cli, "stat /data/old", "Data: local only");
 
-        admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
+        admin.cluster().stores().add(StoreSpec.of("cold", "file:" + first));
         cli.succeed("namespace", "set", "data", "store=cold", "keep-local=0s");
         await().atMost(TIMEOUT).until(() -> admin.files().dataLocation("/data").localBytes() == 0);
         assertPrints(cli, "stat /data/old", "Data: only in store cold");
         assertPrints(cli, "stat --json /data/old", "\"dataLocation\":{\"localBytes\":0,");
+
+        Files.move(first, store);
+        assertPrints(cli, "store add cold file:" + store, "added store cold at file:" + store);
         assertPrints(cli, "fsck --data", "0 problems");
 
         assertPrints(cli, "recall /data/needed", "/data/needed: recalled 100 KiB");
@@ -73,11 +77,11 @@ class DataLocationTest {
         assertPrints(cli, "namespace show data", "100 KiB local, 100 KiB not local");
         assertPrints(cli, "fsck", "0 problems");
 
-        for (Path pack : packs()) {
+        for (Path pack : packs(store)) {
           Files.write(pack, new byte[(int) Files.size(pack)]);
         }
         assertOnlyOldFileIsLost(admin);
-        for (Path pack : packs()) {
+        for (Path pack : packs(store)) {
           Files.delete(pack);
         }
         assertOnlyOldFileIsLost(admin);
@@ -86,7 +90,7 @@ class DataLocationTest {
     }
   }
 
-  private List<Path> packs() throws IOException {
+  private static List<Path> packs(Path store) throws IOException {
     try (Stream<Path> files = Files.walk(store)) {
       return files.filter(it -> it.toString().contains("/packs/")).toList();
     }

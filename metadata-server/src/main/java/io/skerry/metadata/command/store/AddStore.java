@@ -17,6 +17,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +25,8 @@ import java.util.Optional;
 /// an ID, if a store has the same definition. A removed store at the same location gets its ID
 /// back, so that data that was abandoned there becomes readable again.
 ///
-/// @param store its ID is ignored; its URL and endpoint must be valid and canonical
+/// @param store its URL and endpoint must be valid and canonical. Its ID is 0, except to give an
+///   existing store a new location; the outcome then has no ID.
 public record AddStore(Caller caller, ExternalStore store) implements ClientCommand {
   /// Every chunk has at most one copy per store, and every server monitors all stores.
   private static final int MAX_STORES = 16;
@@ -42,6 +44,10 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     if (check(state).isPresent()) {
       return Outcome.done();
     }
+    if (store.id() != 0) {
+      state.put(store);
+      return Outcome.done();
+    }
     Optional<ExternalStore> removed = predecessor(state);
     long id = removed.isPresent() ? removed.get().id() : state.next(Counter.Kind.STORE, 0);
     state.put(withId(Math.toIntExact(id)));
@@ -55,8 +61,11 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     if (store.name().equals(NONE)) {
       throw invalid("\"none\" cannot name a store, because store=none turns tiering off");
     }
-    List<ExternalStore> others =
-        state.scanAll(ExternalStore.all()).stream().filter(it -> !it.removed()).toList();
+    List<ExternalStore> others = new ArrayList<>(state.scanAll(ExternalStore.all()));
+    others.removeIf(ExternalStore::removed);
+    if (store.id() != 0 && !others.removeIf(it -> it.id() == store.id())) {
+      throw invalid("store " + store.name() + " was removed");
+    }
     for (ExternalStore other : others) {
       if (other.equals(withId(other.id()))) {
         return Optional.of(other);
@@ -78,6 +87,14 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     return Optional.empty();
   }
 
+  /// Returns the store with the same name and site, if it is at another location.
+  public Optional<ExternalStore> relocated(StateReader state) {
+    return state.scanAll(ExternalStore.all()).stream()
+        .filter(it -> !it.removed() && it.name().equals(store.name()))
+        .filter(it -> it.site().equals(store.site()) && !it.equals(withId(it.id())))
+        .findFirst();
+  }
+
   /// Returns the store that is or was at the same location.
   public Optional<ExternalStore> predecessor(StateReader state) {
     return state.scanAll(ExternalStore.all()).stream().filter(this::hasSameLocation).findFirst();
@@ -87,7 +104,7 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
     return other.url().equals(store.url()) && other.endpoint().equals(store.endpoint());
   }
 
-  private ExternalStore withId(int id) {
+  public ExternalStore withId(int id) {
     return new ExternalStore(
         id, store.name(), store.url(), store.endpoint(), store.region(), store.site(), false);
   }

@@ -10,7 +10,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 /// An S3 bucket or a directory that holds packs and backups (ADR 0048). Stored in the root group,
 /// without credentials.
 ///
-/// @param id never reused for another location
+/// @param id never reused for other objects
 /// @param url `s3://BUCKET/PREFIX` or `file:PATH`
 /// @param endpoint URL of an S3 service other than AWS; otherwise empty
 /// @param region empty for the default

@@ -31,12 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /// Rewraps all secrets with the newest master key. Every metadata server must have that key first,
 /// because any of them may restart or become the leader.
 final class MasterKeyRotation {
   private static final Duration REWRAP_CACHE_TTL = Duration.ofMinutes(2);
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(3);
 
   private final RequestResolver resolver;
   private final GroupCalls calls;
@@ -65,11 +67,13 @@ final class MasterKeyRotation {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     RootGroupSnapshot rows = resolver.snapshot();
+    keys.refresh();
     MasterKey current = keys.activeMasterKey(rows.macSecrets());
     MasterKey newest = keys.newestMasterKey();
     if (current.name().equals(newest.name()) && !newest.isVersioned()) {
       return MasterKeyReply.newBuilder().setKey(info(rows)).build();
     }
+    awaitReload(newest.name());
     requireOnAllServers(newest.name());
     ActiveMasterKey activeKey =
         new ActiveMasterKey(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
@@ -98,6 +102,16 @@ final class MasterKeyRotation {
       secrets.add(new RotateMasterKey.Rewrapped(before, after));
     }
     return secrets;
+  }
+
+  /// Lets running servers notice and report a key that was added a moment ago.
+  private void awaitReload(String key) {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < RELOAD_TIMEOUT.toNanos()
+        && servers.get().stream()
+            .anyMatch(it -> it.up() && !availableKeys(it).keyNames().contains(key))) {
+      LockSupport.parkNanos(RELOAD_TIMEOUT.toNanos() / 50);
+    }
   }
 
   private void requireOnAllServers(String key) {

@@ -80,7 +80,10 @@ public final class StoreHandlers implements BindableService {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
-    var command = new AddStore(caller, parse(request.getStore()));
+    var requested = new AddStore(caller, parse(request.getStore()));
+    Optional<ExternalStore> relocated = calls.read(root, requested::relocated);
+    var command =
+        relocated.map(it -> new AddStore(caller, requested.withId(it.id()))).orElse(requested);
     var _ = calls.read(root, command::check);
     if (resolver.snapshot().isRestorePending()) {
       throw RpcException.invalid(
@@ -91,7 +94,8 @@ public final class StoreHandlers implements BindableService {
     return Audit.recordChange(
         ("AddStore " + store.name() + " " + store.url() + " " + store.endpoint()).strip(),
         () -> {
-          List<String> warnings = claim(store, calls.read(root, command::predecessor).isPresent());
+          List<String> warnings =
+              claim(store, relocated, calls.read(root, command::predecessor).isPresent());
           GroupCalls.Applied applied = mutations.submit(root, caller, request.getId(), command);
           return AddStoreReply.newBuilder()
               .setCreated(!applied.outcome().ids().isEmpty())
@@ -123,9 +127,13 @@ public final class StoreHandlers implements BindableService {
     }
   }
 
-  private List<String> claim(StoreDescriptor store, boolean known) {
+  private List<String> claim(
+      StoreDescriptor store, Optional<ExternalStore> relocated, boolean known) {
+    List<StoreDescriptor> registered = resolver.snapshot().storeDescriptors();
     try {
-      return setup.claim(store, resolver.snapshot().storeDescriptors(), known);
+      return relocated.isPresent()
+          ? setup.relocate(RootGroupSnapshot.info(relocated.get()), store, registered)
+          : setup.claim(store, registered, known);
     } catch (StoreException e) {
       throw RpcException.invalid("cannot add " + e.getMessage());
     }

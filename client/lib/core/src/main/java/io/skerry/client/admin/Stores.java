@@ -8,6 +8,7 @@ import java.util.List;
 public interface Stores {
   /// Adds a store and waits, for up to 30 seconds, until every running server has checked it.
   /// Repeating the call with the same definition tests the store again and replaces a lost marker.
+  /// Repeating it with another URL, endpoint or region reconnects a store that has moved there.
   ///
   /// @throws SkerryException INVALID_ARGUMENT with the reason if the definition is invalid or a
   ///   server cannot use the store, which is then not added; ALREADY_EXISTS if the name or the

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     header = "Test and add an S3 bucket or a directory.",
     description = {
       "The store is added only if every running server can use it. It receives only encrypted"
-          + " data. The bucket must exist; a directory must have the same path on all servers.",
+          + " data. The bucket must exist; a directory must have the same path on all servers."
+          + " If a store has moved, add it again with its new URL or endpoint.",
       "",
       "The servers, not this command, need the S3 credentials: in their environment, or in a file"
           + " in the format of ~/.aws/credentials. That file is conf/store-credentials on each"
