@@ -1,0 +1,66 @@
+package io.skerry.client.s3;
+
+import java.util.function.Supplier;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The calls of a client that has the gateway role. The role has no file access: it exchanges the
+/// signatures of S3 requests for clients that act with the signers' keys. Obtained from
+/// `FileSystem.extension`. Thread-safe.
+public interface Gateway {
+  /// The namespace whose top-level directories and symbolic links are the buckets.
+  String NAMESPACE = "s3";
+
+  /// The extended attribute of a bucket's directory that holds its CORS rules.
+  String CORS_ATTRIBUTE = "user.s3.cors";
+
+  /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints.
+  void register(String endpoint) throws SkerryException;
+
+  /// Has the root leader verify a signature.
+  ///
+  /// @throws SkerryException NOT_FOUND if the key is unknown, revoked or expired; TOKEN_REFUSED if
+  ///   the signature does not match
+  Login authenticate(Proof proof) throws SkerryException;
+
+  /// Creates a client that acts with an authenticated key and caches no metadata. It shares this
+  /// client's threads and memory budget, and renews its certificate by itself. Once the key is
+  /// revoked, its calls fail with UNAUTHENTICATED. The caller must close it.
+  ///
+  /// @param newest supplies the key's most recent login, whose proof is presented for renewals
+  Skerry connect(Supplier<Login> newest);
+
+  /// Returns a bucket, or empty if there is none with this name.
+  Optional<Entry> findBucket(String name) throws SkerryException;
+
+  /// Returns all buckets in name order, regardless of who may use them.
+  List<Entry> listBuckets() throws SkerryException;
+
+  /// Returns the value of [#CORS_ATTRIBUTE] for requests without credentials; empty if there is none.
+  String cors(Entry bucket) throws SkerryException;
+
+  /// A signed request.
+  ///
+  /// @param scope for Signature Version 4, `DATE/REGION/s3/aws4_request`; empty for Version 2
+  /// @param signature hexadecimal for Version 4, base64 for Version 2
+  record Proof(String accessKeyId, String scope, String stringToSign, String signature) {}
+
+  /// A verified key. Immutable.
+  interface Login {
+    /// Returns the name of the key's user.
+    String user();
+
+    /// Returns the Version 4 signing key for the proof's scope; empty for Version 2.
+    byte[] signingKey();
+  }
+
+  /// A directory or symbolic link in the root of [#NAMESPACE].
+  ///
+  /// @param directory the absolute path of the directory that holds the objects
+  /// @param exported whether the entry is a symbolic link to `directory`
+  /// @param owner user name
+  record Entry(String name, String directory, boolean exported, String owner, Instant created) {}
+}

@@ -1,0 +1,11 @@
+package io.skerry.client.s3;
+
+import java.util.List;
+
+/// The status and metadata of an object, read at the same moment.
+///
+/// @param partSizes the length in bytes of each part of a multipart object; empty for other objects,
+///   and if the length changes more than 256 times from one part to the next
+/// @param derivedEtag whether the server derived the ETag, because no [ContentTag] supplied one
+public record ObjectHead(
+    ObjectStatus status, ObjectMetadata metadata, List<Long> partSizes, boolean derivedEtag) {}
