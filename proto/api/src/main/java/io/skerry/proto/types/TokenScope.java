@@ -6,12 +6,18 @@ import java.util.List;
 ///
 /// @param readOnly whether modifications are forbidden
 /// @param namespace the only accessible namespace; empty for all
-public record TokenScope(boolean readOnly, String namespace) {
+/// @param directory inode ID of the only accessible directory tree in that namespace; 0 for all
+public record TokenScope(boolean readOnly, String namespace, long directory) {
   /// No restrictions.
   public static final TokenScope FULL = new TokenScope(false, "");
 
   private static final String READS = "reads";
   private static final String WRITES = "writes";
+
+  /// Creates a scope that is not limited to a directory.
+  public TokenScope(boolean readOnly, String namespace) {
+    this(readOnly, namespace, 0);
+  }
 
   public boolean covers(String name) {
     return namespace.isEmpty() || namespace.equals(name);
