@@ -1,6 +1,7 @@
 package io.skerry.proto.types;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Restricts an access token to a subset of its user's permissions. Immutable.
 ///
@@ -11,6 +12,10 @@ public record TokenScope(boolean readOnly, String namespace, long directory) {
   /// No restrictions.
   public static final TokenScope FULL = new TokenScope(false, "");
 
+  /// No namespace has this name.
+  private static final TokenScope NOTHING = new TokenScope(true, "/");
+
+  private static final Pattern INODE_ID = Pattern.compile("[1-9][0-9]{0,17}");
   private static final String READS = "reads";
   private static final String WRITES = "writes";
 
@@ -20,12 +25,19 @@ public record TokenScope(boolean readOnly, String namespace, long directory) {
   }
 
   public boolean covers(String name) {
-    return namespace.isEmpty() || namespace.equals(name);
+    // An inode ID has no meaning without a namespace.
+    return namespace.isEmpty() ? directory == 0 : namespace.equals(name);
   }
 
   /// Encodes the scope as URI segments; empty for [#FULL].
   public List<String> parts() {
-    return equals(FULL) ? List.of() : List.of(readOnly ? READS : WRITES, namespace);
+    if (equals(FULL)) {
+      return List.of();
+    }
+    String access = readOnly ? READS : WRITES;
+    return directory == 0
+        ? List.of(access, namespace)
+        : List.of(access, namespace, Long.toString(directory));
   }
 
   /// Decodes the result of [#parts]. Unrecognized input gets the most restrictive interpretation.
@@ -33,13 +45,22 @@ public record TokenScope(boolean readOnly, String namespace, long directory) {
     if (parts.isEmpty()) {
       return FULL;
     }
-    return new TokenScope(!parts.get(0).equals(WRITES), parts.size() > 1 ? parts.get(1) : "/");
+    boolean readOnly = !parts.get(0).equals(WRITES);
+    if (parts.size() == 2) {
+      return new TokenScope(readOnly, parts.get(1));
+    }
+    return parts.size() == 3 && INODE_ID.matcher(parts.get(2)).matches()
+        ? new TokenScope(readOnly, parts.get(1), Long.parseLong(parts.get(2)))
+        : NOTHING;
   }
 
-  /// Returns a description such as "all" or "read only, /photos".
+  /// Returns a description such as "all", "read only, /photos" or "directory 17 in /photos".
+  /// Different scopes have different descriptions.
   @Override
   public String toString() {
-    String where = namespace.isEmpty() ? "" : "/" + namespace;
+    String where =
+        (directory == 0 ? "" : "directory " + directory + " in ")
+            + (namespace.isEmpty() ? "" : "/" + namespace);
     if (equals(FULL)) {
       return "all";
     }
