@@ -58,7 +58,7 @@
     <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon,io.skerry:skerry-store</layer.proto>
     <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
     <layer.lib>io.skerry:skerry-client,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
-    <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-console</layer.services>
+    <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-web,io.skerry:skerry-console,io.skerry:skerry-s3</layer.services>
     <layer.dev>io.skerry:skerry-localcluster</layer.dev>
     <layer.frontends>io.skerry:skerry-cli,io.skerry:skerry-fuse,io.skerry:skerry-client-hadoop</layer.frontends>
     <layer.tests>io.skerry:skerry-testkit:*:*:test</layer.tests>
@@ -258,7 +258,17 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
+        <artifactId>skerry-web</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
         <artifactId>skerry-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

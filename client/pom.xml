@@ -27,7 +27,9 @@
     <module>dev/localcluster</module>
     <module>services/mirror</module>
     <module>services/sync-daemon</module>
+    <module>services/web</module>
     <module>services/console</module>
+    <module>services/s3</module>
     <module>frontends/cli</module>
     <module>services/worker</module>
     <module>frontends/hadoop</module>

@@ -34,6 +34,10 @@
       <artifactId>skerry-mirror</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-web</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-server</artifactId>
     </dependency>

@@ -11,10 +11,11 @@ import io.skerry.console.api.SessionRoutes;
 import io.skerry.console.api.SyncRoutes;
 import io.skerry.console.api.UserRoutes;
 import io.skerry.console.files.FileRoutes;
-import io.skerry.console.http.ListenAddress;
+import io.skerry.console.http.ConsoleHandler;
 import io.skerry.console.http.Routes;
 import io.skerry.console.http.Sessions;
-import io.skerry.console.http.WebServer;
+import io.skerry.web.ListenAddress;
+import io.skerry.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.InstantSource;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 /// A running web console. Every browser session acts with the identity of one client. Thread-safe.
 public final class Console implements AutoCloseable {
   private static final String LOGIN = "/login?token=";
+  private static final int MAX_CONNECTIONS = 512;
 
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final Routes routes = new Routes();
@@ -60,7 +62,8 @@ public final class Console implements AutoCloseable {
     files = new FileRoutes(skerry);
     files.register(routes);
 
-    server = new WebServer(address, routes, sessions);
+    var settings = new WebServer.Settings("console", MAX_CONNECTIONS, _ -> {});
+    server = new WebServer(address, settings, new ConsoleHandler(address, routes, sessions));
   }
 
   /// Returns the root URL, which grants no access.

@@ -1,6 +1,7 @@
 package io.skerry.console.http;
 
 import io.skerry.json.Json;
+import io.skerry.web.ListenAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /// Checks the host, origin and session of each request, and dispatches it (ADR 0040).
-final class ConsoleHandler extends Handler.Abstract {
+public final class ConsoleHandler extends Handler.Abstract {
   private static final int MAX_CALLS = 64;
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
   private static final String DOWNLOADS = "/download/";
@@ -31,7 +32,8 @@ final class ConsoleHandler extends Handler.Abstract {
   private final Assets assets;
   private final HttpFields securityHeaders;
 
-  ConsoleHandler(ListenAddress address, Routes routes, Sessions sessions) throws IOException {
+  public ConsoleHandler(ListenAddress address, Routes routes, Sessions sessions)
+      throws IOException {
     this.address = address;
     this.routes = routes;
     this.sessions = sessions;

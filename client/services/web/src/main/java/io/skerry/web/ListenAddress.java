@@ -1,4 +1,4 @@
-package io.skerry.console.http;
+package io.skerry.web;
 
 import io.skerry.transport.net.HostPort;
 import java.net.InetAddress;
@@ -6,8 +6,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
 
-/// Where the console listens. Any address other than loopback requires a certificate; the
-/// constructor throws [IllegalArgumentException] otherwise.
+/// Where a server listens. Any address other than loopback requires a certificate; the constructor
+/// throws [IllegalArgumentException] otherwise.
 ///
 /// @param socket port 0 selects a free port
 public record ListenAddress(InetSocketAddress socket, Optional<ServerCertificate> certificate) {
@@ -36,7 +36,8 @@ public record ListenAddress(InetSocketAddress socket, Optional<ServerCertificate
     return new ListenAddress(new InetSocketAddress(socket.getAddress(), 0), certificate);
   }
 
-  String scheme() {
+  /// Returns `http` or `https`.
+  public String scheme() {
     return certificate.isPresent() ? "https" : "http";
   }
 
@@ -48,7 +49,7 @@ public record ListenAddress(InetSocketAddress socket, Optional<ServerCertificate
   }
 
   /// Defeats DNS rebinding. The port is not compared, because a tunnel may change it.
-  boolean allowsHost(String name) {
+  public boolean allowsHost(String name) {
     return certificate
         .map(it -> it.covers(HostPort.stripBrackets(name)))
         .orElseGet(

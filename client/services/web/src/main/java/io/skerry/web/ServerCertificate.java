@@ -1,4 +1,4 @@
-package io.skerry.console.http;
+package io.skerry.web;
 
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
@@ -14,24 +14,32 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.ssl.X509;
 
-/// The certificate chain and key that the console presents to browsers. Immutable.
+/// The certificate chain and key that a server presents to its clients. Immutable.
 public final class ServerCertificate {
   private static final Pattern PKCS8 = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)");
 
   private final KeyStore keyStore;
   private final X509 names;
+  private final List<X509Certificate> chain;
+  private final Path certificateFile;
+  private final Path keyFile;
 
-  private ServerCertificate(List<X509Certificate> chain, PrivateKey key)
+  private ServerCertificate(
+      List<X509Certificate> chain, PrivateKey key, Path certificateFile, Path keyFile)
       throws GeneralSecurityException, IOException {
+    this.chain = chain;
+    this.certificateFile = certificateFile;
+    this.keyFile = keyFile;
     keyStore = KeyStore.getInstance("PKCS12");
     keyStore.load(null, null);
-    keyStore.setKeyEntry("console", key, new char[0], chain.toArray(X509Certificate[]::new));
-    names = new X509("console", chain.getFirst());
+    keyStore.setKeyEntry("server", key, new char[0], chain.toArray(X509Certificate[]::new));
+    names = new X509("server", chain.getFirst());
   }
 
   /// Reads a PEM certificate chain and its unencrypted PKCS #8 key, RSA or EC.
@@ -50,7 +58,8 @@ public final class ServerCertificate {
           keyFile + ": not an unencrypted PKCS #8 key; convert it with: openssl pkey -in FILE");
     }
     try {
-      return new ServerCertificate(chain, keyOf(chain.getFirst(), pem.group(1)));
+      return new ServerCertificate(
+          chain, keyOf(chain.getFirst(), pem.group(1)), certificateFile, keyFile);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(keyFile + ": not the RSA or EC key of " + certificateFile, e);
     }
@@ -71,6 +80,15 @@ public final class ServerCertificate {
       throw new GeneralSecurityException("the public keys differ");
     }
     return key;
+  }
+
+  /// Reads the files again, and returns their certificate if it is another one.
+  Optional<ServerCertificate> renewed() throws IOException {
+    return Optional.of(read(certificateFile, keyFile)).filter(it -> !it.chain.equals(chain));
+  }
+
+  KeyStore keyStore() {
+    return keyStore;
   }
 
   boolean covers(String host) {
