@@ -45,6 +45,7 @@ import io.skerry.cli.mirror.MirrorCommand;
 import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
+import io.skerry.cli.s3.S3Command;
 import io.skerry.cli.setup.CertCommand;
 import io.skerry.cli.setup.EnrollCommand;
 import io.skerry.cli.setup.InitCommand;
@@ -133,6 +134,7 @@ final class CommandTable {
                   new Entry("user", UserCommand::new),
                   new Entry("group", GroupCommand::new),
                   new Entry("token", TokenCommand::new),
+                  new Entry("s3", S3Command::new),
                   new Entry("key", KeyCommand::new))),
           new Group(
               "Cluster operations",

@@ -67,7 +67,7 @@ public record Subject(Kind kind, String id) {
       case METADATA -> new Subject(Kind.METADATA_SERVER, name);
       case STORAGE -> new Subject(Kind.STORAGE_NODE, name);
       case WORKER -> new Subject(Kind.WORKER, name);
-      case USER, ADMIN, MIRROR, OPERATOR ->
+      case USER, ADMIN, MIRROR, OPERATOR, GATEWAY ->
           throw new IllegalArgumentException(role + " is not the role of a server");
     };
   }

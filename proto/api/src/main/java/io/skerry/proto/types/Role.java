@@ -17,7 +17,9 @@ public enum Role implements Labeled {
   /// A mirror service: superuser for the files of the namespace in its [MirrorAccount].
   MIRROR(6),
   /// An operator: reads administrative state, changes nothing and has no access to files.
-  OPERATOR(7);
+  OPERATOR(7),
+  /// A gateway: has no access to files, and obtains a user's certificate for a signed request.
+  GATEWAY(8);
 
   private final int number;
 
@@ -42,7 +44,7 @@ public enum Role implements Labeled {
 
   /// Returns whether per-user limits on calls and memory apply to the holder.
   public boolean isLimited() {
-    return this == USER || this == MIRROR || this == OPERATOR;
+    return this == USER || this == MIRROR || this == OPERATOR || this == GATEWAY;
   }
 
   /// Returns the role with this [#label], if any.

@@ -4,6 +4,7 @@ import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.WireAdminState;
+import io.skerry.proto.rpc.WireCredentialKind;
 import io.skerry.proto.rpc.WireHealthStatus;
 import io.skerry.proto.rpc.WireJob;
 import io.skerry.proto.rpc.WireMirrorRole;
@@ -16,6 +17,7 @@ import io.skerry.proto.rpc.WireSnapshotSource;
 import io.skerry.proto.rpc.WireSubjectKind;
 import io.skerry.proto.rpc.WireSyncJobState;
 import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NodeRevocation;
@@ -34,6 +36,8 @@ import java.util.Optional;
 public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
   public static final WireEnum<Role, WireRole> ROLE =
       new WireEnum<>(Role.class, WireRole.class, "ROLE_");
+  public static final WireEnum<CredentialKind, WireCredentialKind> CREDENTIAL_KIND =
+      new WireEnum<>(CredentialKind.class, WireCredentialKind.class, "CREDENTIAL_KIND_");
   public static final WireEnum<NodeState, WireNodeState> NODE_STATE =
       new WireEnum<>(NodeState.class, WireNodeState.class, "NODE_STATE_");
   public static final WireEnum<AdminState, WireAdminState> ADMIN_STATE =

@@ -30,6 +30,9 @@ public interface ClusterAdmin {
   /// Returns the key management API.
   Keys keys();
 
+  /// Returns the API for access tokens, devices and S3 keys.
+  Credentials credentials();
+
   /// Returns the record of sync jobs.
   SyncJobs syncJobs();
 
@@ -215,9 +218,10 @@ public interface ClusterAdmin {
   /// Lists the user groups.
   List<UserGroup> groups() throws SkerryException;
 
-  /// Creates a single-use join token for a user or a new server; see `JoinClient`.
+  /// Creates a single-use join token for a user, a gateway or a new server; see `JoinClient`. A
+  /// gateway needs no user account, and several may share a name.
   ///
-  /// @param name name of the node or user
+  /// @param name name of the node, gateway or user
   /// @param site the node's site; may be empty
   /// @param rack the node's rack; may be empty
   /// @param ttl validity period; zero for the default of one hour

@@ -6,6 +6,7 @@ import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.IdRange;
@@ -99,6 +100,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Keys keys() {
     return keys;
+  }
+
+  @Override
+  public Credentials credentials() {
+    return new CredentialCalls(calls);
   }
 
   @Override

@@ -1,0 +1,19 @@
+package io.skerry.client.admin;
+
+import java.util.List;
+
+/// The result of [Credentials#revoke].
+///
+/// @param revoked the named credential, followed by the tokens and keys that were created from it
+/// @param invitations the holders of the unused join tokens that were cancelled, as `ROLE/NAME`
+/// @param invitedDevices the devices that joined by its invitation, which remain valid
+public record CredentialRevocation(
+    List<CredentialStatus> revoked,
+    List<String> invitations,
+    List<CredentialStatus> invitedDevices) {
+  public CredentialRevocation {
+    revoked = List.copyOf(revoked);
+    invitations = List.copyOf(invitations);
+    invitedDevices = List.copyOf(invitedDevices);
+  }
+}

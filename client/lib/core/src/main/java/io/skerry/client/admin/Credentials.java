@@ -1,0 +1,38 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.util.List;
+
+/// Access tokens, devices and S3 keys. Users manage their own, and administrators those of any
+/// user. Thread-safe; errors are as for [ClusterAdmin].
+///
+/// Tokens come from [ClusterAdmin#createAccessToken], and devices from redeeming a join token.
+public interface Credentials {
+  /// Creates a key with which S3 clients act as a user.
+  ///
+  /// @param user empty for the caller
+  /// @param note a description shown in listings
+  /// @param ttl validity period; zero for a key that does not expire
+  /// @throws SkerryException PERMISSION_DENIED if `scope` exceeds that of the caller's device
+  NewS3Key createS3Key(String user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException;
+
+  /// Lists a user's valid credentials of one kind, oldest first.
+  ///
+  /// @param user empty for the caller
+  List<CredentialStatus> list(CredentialKind kind, String user) throws SkerryException;
+
+  /// Like [#list], for all users and gateways. Requires the admin role.
+  List<CredentialStatus> listAll(CredentialKind kind) throws SkerryException;
+
+  /// Revokes a credential; clients that use it lose access within a minute. Revoking a device also
+  /// revokes the access tokens, S3 keys and unused join tokens that were created from it.
+  ///
+  /// @param id see [CredentialStatus#id]
+  /// @throws SkerryException NOT_FOUND if there is none that the caller may revoke; NOT_PERMITTED
+  ///   if an administrator names the device that makes the call
+  CredentialRevocation revoke(CredentialKind kind, String id) throws SkerryException;
+}

@@ -1,0 +1,121 @@
+package io.skerry.client.internal.admin;
+
+import io.skerry.client.admin.CredentialRevocation;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Credentials;
+import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.CreateCredentialReply;
+import io.skerry.proto.rpc.CreateCredentialRequest;
+import io.skerry.proto.rpc.CredentialInfo;
+import io.skerry.proto.rpc.CredentialServiceGrpc;
+import io.skerry.proto.rpc.ListCredentialsReply;
+import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.RevokeCredentialReply;
+import io.skerry.proto.rpc.RevokeCredentialRequest;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.ScopeMessages;
+import io.skerry.proto.wire.WireEnum;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Implements [Credentials] with requests to the leader of the root group.
+final class CredentialCalls implements Credentials {
+  private final MetadataCalls calls;
+
+  CredentialCalls(MetadataCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public NewS3Key createS3Key(String user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    CreateCredentialReply reply = create(CredentialKind.S3_KEY, user, note, ttl, scope);
+    return new NewS3Key(
+        reply.getSecret(),
+        Optional.of(reply.getEndpoint()).filter(it -> !it.isEmpty()),
+        status(reply.getInfo()));
+  }
+
+  private CreateCredentialReply create(
+      CredentialKind kind, String user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    // Zero selects the default, so a fraction of a second must not be rounded down to it.
+    if (!ttl.isZero() && (ttl.toSeconds() < 1 || ttl.toSeconds() > Integer.MAX_VALUE)) {
+      throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", "the TTL is out of range: " + ttl);
+    }
+    var request =
+        CreateCredentialRequest.newBuilder()
+            .setKind(WireEnum.CREDENTIAL_KIND.encode(kind))
+            .setUser(user)
+            .setNote(note)
+            .setTtlSeconds((int) ttl.toSeconds())
+            .setScope(ScopeMessages.message(scope));
+    return calls.administer(
+        CredentialServiceGrpc.getCreateCredentialMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public List<CredentialStatus> list(CredentialKind kind, String user) throws SkerryException {
+    return list(kind, ListCredentialsRequest.newBuilder().setUser(user));
+  }
+
+  private List<CredentialStatus> list(CredentialKind kind, ListCredentialsRequest.Builder request)
+      throws SkerryException {
+    request.setKind(WireEnum.CREDENTIAL_KIND.encode(kind));
+    List<CredentialStatus> all = new ArrayList<>();
+    do {
+      ListCredentialsReply page =
+          calls.queryCluster(CredentialServiceGrpc.getListCredentialsMethod(), request.build());
+      all.addAll(statuses(page.getCredentialsList()));
+      request.setPage(page.getNextPage());
+    } while (!request.getPage().isEmpty());
+    all.sort(Comparator.comparing(CredentialStatus::user).thenComparing(CredentialStatus::created));
+    return List.copyOf(all);
+  }
+
+  @Override
+  public List<CredentialStatus> listAll(CredentialKind kind) throws SkerryException {
+    return list(kind, ListCredentialsRequest.newBuilder().setAllUsers(true));
+  }
+
+  @Override
+  public CredentialRevocation revoke(CredentialKind kind, String id) throws SkerryException {
+    var request =
+        RevokeCredentialRequest.newBuilder()
+            .setKind(WireEnum.CREDENTIAL_KIND.encode(kind))
+            .setCredentialId(id);
+    RevokeCredentialReply reply =
+        calls.administer(
+            CredentialServiceGrpc.getRevokeCredentialMethod(), it -> request.setId(it).build());
+    return new CredentialRevocation(
+        statuses(reply.getRevokedList()),
+        reply.getInvitationsList(),
+        statuses(reply.getInvitedDevicesList()));
+  }
+
+  private static List<CredentialStatus> statuses(List<CredentialInfo> infos) {
+    return infos.stream().map(CredentialCalls::status).toList();
+  }
+
+  private static CredentialStatus status(CredentialInfo info) {
+    return new CredentialStatus(
+        WireEnum.CREDENTIAL_KIND.decode(info.getKind()),
+        info.getId(),
+        info.getUser(),
+        WireEnum.ROLE.decode(info.getRole()),
+        info.getNote(),
+        Instant.ofEpochMilli(info.getCreatedAtMillis()),
+        Optional.of(info.getExpiresAtMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
+        ScopeMessages.scope(info.getScope()),
+        info.getCreatedBy(),
+        info.getCurrent());
+  }
+}
