@@ -48,13 +48,14 @@ final class FeedAccessFilter {
   ///
   /// @return whether the inode still exists
   boolean requireRoot() throws RejectedException {
+    Permissions.requireScopeExists(state, caller, namespace);
     Optional<Inode> found = reachableInode(root);
     if (found.isEmpty()) {
       return false;
     }
     Inode watched = found.get();
     InodeId directory = watched.isDirectory() ? watched.id() : new InodeId(watched.parent());
-    if (!canTraverse(directory) && !(root.equals(InodeId.ROOT) && caller.grants().hasShares())) {
+    if (!canTraverse(directory) && !(root.equals(InodeId.ROOT) && caller.grants().dependOnPath())) {
       // The caller chooses the ID, so the error must not describe the inode.
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED, "watching requires search permission on the whole path");

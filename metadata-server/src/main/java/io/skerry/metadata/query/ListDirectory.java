@@ -45,9 +45,9 @@ public record ListDirectory(
     return routes.isPresent() ? routes.get() : page(state, directory(state));
   }
 
-  /// Lists the entries that lead to the caller's shares, if the caller may see no others.
+  /// Lists the entries that lead to the caller's shares or scope, if the caller may see no others.
   public Optional<Page> routes(StateReader live) throws RejectedException {
-    if (!caller.grants().hasShares()) {
+    if (!caller.grants().dependOnPath()) {
       return Optional.empty();
     }
     PathWalk walk = new PathWalk(live, caller);

@@ -21,7 +21,8 @@ public record ListShares(Caller caller, Namespace namespace) {
   public List<Entry> execute(StateReader state) {
     boolean owner = Permissions.hasRole(caller, namespace, NamespaceRole.OWNER);
     boolean hasRole =
-        caller.grants().hasShares() || Permissions.hasRole(caller, namespace, NamespaceRole.READER);
+        caller.grants().dependOnPath()
+            || Permissions.hasRole(caller, namespace, NamespaceRole.READER);
     List<Entry> entries = new ArrayList<>();
     for (Share share : hasRole ? namespace.roles().shares() : List.<Share>of()) {
       Optional<Ancestry> location =

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// Finds sessions that hold a lock which their user's current role no longer permits (P5, ADR
-/// 0007).
+/// Finds sessions that hold a lock which their user's current role or their scope no longer permits
+/// (P5, ADR 0007).
 ///
 /// @param users looks up a session's principal; empty for administrators and servers
 /// @param namespaces looks up a namespace by ID in the root group
@@ -46,7 +46,8 @@ public record UnauthorizedLocks(
   }
 
   private boolean isUnauthorized(StateReader state, LockFence fence) {
-    Optional<String> principal = state.get(Session.key(fence.session())).map(Session::owner);
+    Optional<Session> session = state.get(Session.key(fence.session()));
+    Optional<String> principal = session.map(Session::owner);
     Optional<User> found = principal.flatMap(users);
     Optional<Namespace> namespace = namespaces.apply(fence.namespace());
     if (found.isEmpty() || namespace.isEmpty()) {
@@ -56,7 +57,13 @@ public record UnauthorizedLocks(
     // An impersonating user acquires locks under the roles of other users, which are not recorded.
     boolean impersonates = !user.impersonatedUids().isEmpty();
     Caller caller =
-        new Caller(principal.get(), user.uid(), user.gid(), user.groups(), false)
+        new Caller(
+                principal.get(),
+                user.uid(),
+                user.gid(),
+                user.groups(),
+                false,
+                Caller.scopeOf(session.orElseThrow().principal()))
             .in(namespace.get());
     if (impersonates) {
       return !Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)
@@ -86,6 +93,6 @@ public record UnauthorizedLocks(
                     it ->
                         new HistoryPermissions(state, caller)
                             .hasRole(it, needed, /* ifUnknown= */ true))
-                .orElse(true));
+                .orElseGet(() -> Permissions.scopeExists(state, caller, namespace.id())));
   }
 }

@@ -85,7 +85,7 @@ class StagedFilesTest {
       var destination =
           new StagedInode.Destination(
               NAMESPACE, new InodeId(ids.get(3)), caller.uid(), at(path).names().getLast());
-      target = new StagedTarget(destination, new InodeId(ids.get(0)), ids.get(4));
+      target = new StagedTarget(caller, destination, new InodeId(ids.get(0)), ids.get(4));
       key = ids.get(1);
       size = fixture.store().get(Inode.key(NAMESPACE, target.inode())).orElseThrow().size();
       leased.add(ids.get(0));
@@ -134,7 +134,9 @@ class StagedFilesTest {
       Outcome outcome = submit(command);
       if (outcome instanceof Outcome.Done done) {
         size += bytes;
-        target = new StagedTarget(target.destination(), target.inode(), done.ids().get(1));
+        target =
+            new StagedTarget(
+                target.caller(), target.destination(), target.inode(), done.ids().get(1));
       }
       return outcome;
     }

@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -37,6 +38,7 @@ public record AllocateChunks(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, request.session());
+    Permissions.requireScopeExists(state, caller, namespace);
     List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace, request);
     List<Long> keys = new ArrayList<>(wrappedKeys.size());
     for (WrappedKey wrapped : wrappedKeys) {

@@ -25,6 +25,7 @@ public record DiscardStagedFile(long nowNanos, StagedTarget staged) implements S
     state
         .get(staged.key())
         .filter(row -> row.firstVersion() <= staged.version())
+        .filter(row -> staged.isInScope(state, state.get(row.inodeKey()).orElseThrow()))
         .ifPresent(row -> StagedFiles.discard(state, row, nowNanos));
     return Outcome.done();
   }

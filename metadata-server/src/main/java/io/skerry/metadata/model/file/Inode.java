@@ -13,7 +13,8 @@ import io.skerry.proto.types.InodeId;
 /// @param size size in bytes; for a symbolic link, the length of its target
 /// @param version increases with every data change
 /// @param parent a directory's parent (the root is its own parent); for other types, the directory
-///   of the primary link, or 0 if unlinked
+///   of the primary link. An unlinked file keeps its last directory, or has the one in which it was
+///   staged, because shares and scopes still apply to it
 /// @param linkTarget target of a symbolic link; otherwise empty
 /// @param fileKey ID of the key that encrypts a regular file's new chunks; otherwise 0
 /// @param children number of entries in a directory; otherwise 0

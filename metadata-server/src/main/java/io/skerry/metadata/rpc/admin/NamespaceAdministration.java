@@ -94,14 +94,19 @@ final class NamespaceAdministration {
         });
   }
 
-  /// Lists all namespaces with their history usage and erasure coding progress.
+  /// Lists the namespaces in the caller's scope with their history usage and erasure coding
+  /// progress.
   ListNamespacesReply list() {
     RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     List<Namespace> visible =
         RequestResolver.mirrorNamespace()
             .map(name -> rows.namespace(name).stream().toList())
-            .orElseGet(rows::namespaces);
+            .orElseGet(
+                () ->
+                    rows.namespaces().stream()
+                        .filter(it -> RequestResolver.isInScope(it.name()))
+                        .toList());
     Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
     for (Namespace row : visible) {
       reply.addNamespaces(

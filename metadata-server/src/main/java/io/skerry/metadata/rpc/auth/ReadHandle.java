@@ -9,6 +9,7 @@ import java.util.Optional;
 /// another path lookup. Clients rely only on the order of the first two fields.
 ///
 /// @param keyVersion version of the MAC secret that signs the handle
+/// @param principal includes the scope of the credential
 /// @param expiresAtMillis expiry according to the metadata leader's clock
 /// @param writable whether the file was opened for writing
 record ReadHandle(

@@ -21,6 +21,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.PeerCertificate;
@@ -137,7 +138,7 @@ public final class RequestResolver {
             user.gid(),
             user.groups(),
             superuser,
-            TokenScopeCheck.describeScope());
+            TokenScopeCheck.currentScope());
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
         .orElse(authenticated)
@@ -179,7 +180,7 @@ public final class RequestResolver {
   /// Returns the caller, rejecting the call unless it has the admin role.
   public Caller requireAdmin() {
     PeerIdentity identity = identity();
-    if (identity.role() != Role.ADMIN) {
+    if (identity.role() != Role.ADMIN || !TokenScopeCheck.currentScope().equals(TokenScope.FULL)) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           AuthorizationInterceptor.notAdministrator(
@@ -204,8 +205,9 @@ public final class RequestResolver {
     return locate(name, Optional.empty(), List.of(), /* shares= */ false);
   }
 
-  /// Like [#locate(String)], but also admits a caller who has only shares. The handler must use
-  /// [#caller(Location)], and reveal nothing about files except through path resolution.
+  /// Like [#locate(String)], but also admits a caller who has only shares or is confined to a
+  /// directory. The handler must use [#caller(Location)], and reveal nothing about files except
+  /// through path resolution.
   public Location locateFiles(String name) {
     return locateFiles(name, Optional.empty(), List.of());
   }
@@ -229,7 +231,10 @@ public final class RequestResolver {
     requireFreshSnapshot();
     Location location = new Location(namespace, replica, path);
     // Operators get here only for the usage and mirror links of a namespace.
-    if (!namespace.roles().defaultRole().includes(NamespaceRole.READER) && !isOperator()) {
+    boolean open =
+        namespace.roles().defaultRole().includes(NamespaceRole.READER)
+            && TokenScopeCheck.currentScope().directory() == 0;
+    if (!open && !isOperator()) {
       if (shares) {
         location.requireRoleOrShare(caller(location), NamespaceRole.READER);
       } else {

@@ -19,17 +19,11 @@ final class TokenScopeCheck {
 
   private TokenScopeCheck() {}
 
-  private static TokenScope currentScope() {
+  static TokenScope currentScope() {
     return Optional.ofNullable(PeerCertificate.CURRENT.get())
         .flatMap(PeerCertificate::token)
         .map(PresentedToken::scope)
         .orElse(TokenScope.FULL);
-  }
-
-  /// Describes the caller's scope. Returns an empty string for full scope.
-  static String describeScope() {
-    TokenScope scope = currentScope();
-    return scope.equals(TokenScope.FULL) ? "" : scope.toString();
   }
 
   static Optional<String> mirrorNamespace() {

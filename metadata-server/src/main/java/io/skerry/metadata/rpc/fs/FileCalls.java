@@ -135,7 +135,8 @@ final class FileCalls {
       throw new RpcException(
           ErrorCode.HANDLE_RETIRED, "the MAC secret was rotated; open the file again");
     }
-    ReadHandles.VerifiedHandle opened = handles.verify(file.getHandle(), caller.principal(), macs);
+    ReadHandles.VerifiedHandle opened =
+        handles.verify(file.getHandle(), caller.sessionOwner(), macs);
     if (resolver.snapshot().isDeletedNamespace(opened.namespace())) {
       throw RpcException.namespaceDeleted();
     }

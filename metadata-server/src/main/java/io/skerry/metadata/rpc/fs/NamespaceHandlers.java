@@ -29,6 +29,8 @@ import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.CreateHardLinkRequest;
 import io.skerry.proto.rpc.CreateSpecialFileRequest;
@@ -139,8 +141,7 @@ public final class NamespaceHandlers implements BindableService {
           ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
     }
     RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
-    resolver.caller();
-    FileSystemSpace.Space space = space(request, location);
+    FileSystemSpace.Space space = space(request, location, resolver.caller());
     return StatFileSystemReply.newBuilder()
         .setCapacityBytes(space.capacityBytes())
         .setFreeBytes(space.freeBytes())
@@ -154,10 +155,15 @@ public final class NamespaceHandlers implements BindableService {
   }
 
   private FileSystemSpace.Space space(
-      StatFileSystemRequest request, RequestResolver.Location location) {
+      StatFileSystemRequest request, RequestResolver.Location location, Caller caller) {
     int namespace = location.namespace().id();
     if (!request.hasBelow()) {
-      return calls.read(location.replica(), new FileSystemSpace(namespace)::execute);
+      return calls.read(
+          location.replica(),
+          view -> {
+            Permissions.requireScopeExists(view, caller, namespace);
+            return new FileSystemSpace(namespace).execute(view);
+          });
     }
     FileCalls.ResolvedFile resolved = files.resolve(request.getBelow());
     DirectorySpace query =

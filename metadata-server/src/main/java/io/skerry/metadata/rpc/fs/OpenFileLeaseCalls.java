@@ -116,6 +116,7 @@ final class OpenFileLeaseCalls {
               .flatMap(ReadHandles::claimedInode)
               .flatMap(inode -> view.get(Inode.key(namespace, inode)))
               .filter(it -> FileKeys.accepts(view, it, key))
+              .filter(it -> new PathWalk(view, caller).isInScope(it, signed))
               .filter(it -> signed || CommitFile.isWriter(view, caller, request.getSession(), it))
               .filter(
                   it ->
@@ -145,7 +146,7 @@ final class OpenFileLeaseCalls {
 
   private ReadHandles.VerifiedHandle verify(
       ByteString handle, RequestResolver.Location location, Caller caller, List<Secret> macs) {
-    ReadHandles.VerifiedHandle opened = handles.verify(handle, caller.principal(), macs);
+    ReadHandles.VerifiedHandle opened = handles.verify(handle, caller.sessionOwner(), macs);
     if (resolver.snapshot().isDeletedNamespace(opened.namespace())) {
       throw RpcException.namespaceDeleted();
     }
@@ -163,7 +164,8 @@ final class OpenFileLeaseCalls {
     Optional<Inode> file =
         HistoryView.of(view)
             .get(Inode.key(opened.namespace(), opened.inode()))
-            .filter(Inode::isAccessibleById);
+            .filter(Inode::isAccessibleById)
+            .filter(it -> new PathWalk(view, holder.caller()).isInScope(it, /* open= */ true));
     boolean linked = file.filter(new PathWalk(view, holder.caller())::hasReachableLink).isPresent();
     boolean expired =
         file.isPresent() && !linked && !openFiles.isLeased(opened.namespace(), opened.inode());
@@ -178,7 +180,7 @@ final class OpenFileLeaseCalls {
             .setCurrent(current)
             .setLayoutVersion(OpenForRead.layout(view, inode));
     if (!linked && Permissions.isAllowed(view, holder.caller(), inode, Permissions.READ)) {
-      String principal = holder.caller().principal();
+      String principal = holder.caller().sessionOwner();
       Inode readable = current && !opened.writable() ? inode.withVersion(opened.version()) : inode;
       result.setReadHandle(
           handles.issue(
@@ -235,15 +237,24 @@ final class OpenFileLeaseCalls {
       // History retains the chunks of a deleted file, so its last permissions still apply.
       Optional<Tombstone> deleted = view.get(Tombstone.key(opened.namespace(), opened.inode()));
       if (deleted.isPresent()) {
-        Permissions.require(view, caller, deleted.get().last(), Permissions.READ);
+        requireReadable(view, caller, deleted.get().last());
       }
+      Permissions.requireScopeExists(view, caller, opened.namespace());
       return;
     }
-    Permissions.require(view, caller, file.get(), Permissions.READ);
+    requireReadable(view, caller, file.get());
     if (file.get().version() == opened.version()) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "that version is still current; reopen the file");
     }
+  }
+
+  private static void requireReadable(View view, Caller caller, Inode file)
+      throws RejectedException {
+    if (!new PathWalk(view, caller).isInScope(file, /* open= */ true)) {
+      throw RejectedException.stale(file.id());
+    }
+    Permissions.require(view, caller, file, Permissions.READ);
   }
 
   /// Rejects the call unless the session is open and belongs to the caller.

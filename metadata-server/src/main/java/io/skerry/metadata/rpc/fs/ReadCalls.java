@@ -140,7 +140,7 @@ final class ReadCalls {
     long version =
         handles.version(
             request.getReadHandle(),
-            new ReadHandles.Subject(caller.principal(), target.namespace(), target.base()),
+            new ReadHandles.Subject(caller.sessionOwner(), target.namespace(), target.base()),
             resolver.snapshot().macSecrets());
     if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
       throw new RpcException(
@@ -158,7 +158,8 @@ final class ReadCalls {
       OpenFileReply reply, Inode opened, Caller caller, long ttlMillis) {
     return reply.toBuilder()
         .setReadHandle(
-            handles.issue(opened, caller.principal(), resolver.snapshot().macSecrets(), ttlMillis))
+            handles.issue(
+                opened, caller.sessionOwner(), resolver.snapshot().macSecrets(), ttlMillis))
         .setReadHandleTtlMillis((int) ttlMillis)
         .build();
   }

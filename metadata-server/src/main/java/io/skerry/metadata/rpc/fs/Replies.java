@@ -273,7 +273,8 @@ public final class Replies {
         .setOpenFileLeaseMillis((int) location.replica().openFiles().ttlMillis())
         .setCloseRequired(ids.size() > 2 && ids.get(2) == 1)
         .setLeaseHandle(
-            handles.issueWritable(inode, caller.principal(), writer.rows().macSecrets(), ttlMillis))
+            handles.issueWritable(
+                inode, caller.sessionOwner(), writer.rows().macSecrets(), ttlMillis))
         .build();
   }
 

@@ -188,6 +188,7 @@ final class StagingCalls {
       throw RpcException.invalid("a staged file must be identified by its future path");
     }
     return new StagedTarget(
+        resolved.caller(),
         new StagedInode.Destination(
             file.namespace(),
             RequestMapper.inode(staged.getDirectory()),

@@ -69,7 +69,7 @@ public record DentryChanges(List<Dentry> removed, List<Dentry> added) {
       return; // a directory's only name is overwritten or deleted with it
     }
     if (isPrimaryLink(inode, entry)) {
-      overlay.put(inode.withName(0, ""));
+      overlay.put(inode.withName(inode.links() == 0 ? inode.parent() : 0, ""));
     } else {
       overlay.delete(LinkName.of(entry).key());
     }

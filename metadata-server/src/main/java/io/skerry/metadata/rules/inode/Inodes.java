@@ -90,7 +90,7 @@ public final class Inodes {
     return inode;
   }
 
-  /// Creates a private regular file without a name, charged to the directory's quota.
+  /// Creates a private regular file without a name. The directory determines its quota and scope.
   public Inode createUnlinked(Caller caller, Inode directory, long fileKey) {
     int namespace = directory.namespace();
     Spec spec = Spec.plain(FileType.REGULAR, Mode.of(0600));
@@ -104,7 +104,7 @@ public final class Inodes {
             /* size= */ 0,
             /* links= */ 0,
             /* version= */ 1,
-            /* parent= */ 0,
+            /* parent= */ directory.id().value(),
             /* linkTarget= */ "",
             fileKey,
             /* children= */ 0,

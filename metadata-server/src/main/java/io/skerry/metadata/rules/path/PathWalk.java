@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Paths may lead into `.snapshots`. There, [#resolve] and the methods that return a [Slot] fail
 /// with READ_ONLY, so a mutation needs no check of its own. They also require the writer role at
-/// that place, for callers whose role depends on shares.
+/// that place, for callers whose role depends on shares or a scope.
 public final class PathWalk {
   /// Maximum directory depth. Only renames could produce deeper trees, and they enforce this limit.
   public static final int MAX_DEPTH = 8_192;
@@ -39,7 +39,7 @@ public final class PathWalk {
   private int steps;
   private @Nullable HistoryPermissions history;
 
-  /// Null unless the caller has shares.
+  /// Null unless the caller has shares or is confined.
   private final @Nullable SharedPaths shared;
 
   /// The path that is being resolved, for error messages.
@@ -48,7 +48,7 @@ public final class PathWalk {
   public PathWalk(StateReader state, Caller caller) {
     this.state = HistoryView.of(state);
     this.caller = caller;
-    this.shared = caller.grants().hasShares() ? new SharedPaths(this.state, caller, this) : null;
+    this.shared = caller.grants().dependOnPath() ? new SharedPaths(this.state, caller, this) : null;
   }
 
   /// Returns the number of directories traversed so far, in either direction.
@@ -82,7 +82,7 @@ public final class PathWalk {
   }
 
   /// Like [#lookUp(FileTarget)], for an operation that needs this role on the inode. NONE also
-  /// finds the directories that only lead to a share.
+  /// finds the directories that only lead to a share or to the scope.
   public Inode lookUp(FileTarget target, NamespaceRole needed) throws RejectedException {
     Inode found;
     if (target.names().isEmpty()) {
@@ -126,9 +126,26 @@ public final class PathWalk {
   public void requireFileRole(Inode file, NamespaceRole needed, boolean open)
       throws RejectedException {
     NamespaceRole role = needed.max(NamespaceRole.READER);
-    if (!caller.grants().role().includes(role) && !history().hasRole(file, role, open)) {
+    if (!hasFileRole(file, role, open)) {
       throw Denials.ofRole(caller, namespace(file), role, List.of());
     }
+  }
+
+  private boolean hasFileRole(Inode file, NamespaceRole role, boolean open) {
+    if (caller.grants().role().includes(role)) {
+      return true;
+    }
+    // A file that was moved into the scope does not bring its snapshots along.
+    boolean inSnapshot = !file.id().isLive() && file.id().view() != InodeId.FILE_VERSION_VIEW;
+    return history().hasRole(file, role, open)
+        && (!caller.isConfined() || !inSnapshot || open || canTraverse(file, file.parent()));
+  }
+
+  /// Returns false if the caller is confined and the file is not in its scope.
+  ///
+  /// @param open see [#requireFileRole]
+  public boolean isInScope(Inode file, boolean open) {
+    return !caller.isConfined() || hasFileRole(file, NamespaceRole.READER, open);
   }
 
   /// Explains why the caller lacks a role on a directory or its entries.
@@ -144,7 +161,8 @@ public final class PathWalk {
     return state.require(Namespace.key(inode.namespace()), ErrorCode.STALE);
   }
 
-  /// Returns whether the caller sees only those entries of a directory that lead to a share.
+  /// Returns whether the caller sees only those entries of a directory that lead to a share or to
+  /// the scope.
   public boolean isRouteOnly(Inode directory) throws RejectedException {
     return shared != null
         && directory.isDirectory()
@@ -180,8 +198,11 @@ public final class PathWalk {
   }
 
   /// Returns whether the caller may keep using an open file: the caller owns it or can reach one of
-  /// its current links, or it has no reachable link at all.
+  /// its current links, or it has no reachable link at all. It must not have left the scope.
   public boolean canStillReach(Inode file) {
+    if (!isInScope(file, /* open= */ true)) {
+      return false;
+    }
     if (Permissions.isOwnerOrSuperuser(caller, file)
         || canTraverse(file, file.parent())
         || !hasReachableLink(file)) {
@@ -459,7 +480,7 @@ public final class PathWalk {
         base.filter(Inode::isAccessibleById)
             .orElseThrow(() -> RejectedException.stale(target.base()));
     boolean open = target.openProof() != FileTarget.OpenProof.NONE && !start.isDirectory();
-    if (!open && !start.id().equals(InodeId.ROOT)) {
+    if (!open && (caller.isConfined() || !start.id().equals(InodeId.ROOT))) {
       requireReachable(start);
     }
     return start;

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Tells a [PathWalk] where a caller with shares may go (ADR 0047). In a directory that the caller
-/// cannot otherwise search, only the entries that lead to a share are visible.
+/// Tells a [PathWalk] where a caller with shares (ADR 0047) or a directory scope may go. In a
+/// directory that the caller cannot otherwise search, only the entries that lead to a share or to
+/// the scope are visible.
 ///
 /// Caches its results, and serves one request in one namespace. Not thread-safe.
 final class SharedPaths {
@@ -29,16 +31,25 @@ final class SharedPaths {
   private final Caller caller;
   private final PathWalk walk;
 
+  /// The shared directories and the scope's directory.
+  private final Set<InodeId> destinations = new TreeSet<>();
+
   /// The role on the entries of a directory.
   private final Map<InodeId, PathRole> inside = new TreeMap<>();
 
-  /// The shared directories and their ancestors, by ID, for each view that was needed.
+  /// The destinations and their ancestors, by ID, for each view that was needed.
   private final Map<Integer, Set<InodeId>> routes = new TreeMap<>();
+
+  private @Nullable Boolean scopeExists;
 
   SharedPaths(StateReader state, Caller caller, PathWalk walk) {
     this.state = state;
     this.caller = caller;
     this.walk = walk;
+    caller.grants().shares().forEach(it -> destinations.add(it.directory()));
+    if (caller.grants().scope() != 0) {
+      destinations.add(new InodeId(caller.grants().scope()));
+    }
   }
 
   /// Returns the role on a directory itself.
@@ -54,6 +65,9 @@ final class SharedPaths {
   private PathRole above(Inode directory) throws RejectedException {
     List<Inode> ancestors = new ArrayList<>();
     PathRole role = PathRole.start(caller);
+    if (!directory.id().isLive() && !scopeExists(directory.namespace())) {
+      return role.deleted(); // snapshots still contain the directory
+    }
     for (Inode current = directory; !current.id().equals(InodeId.ROOT); ) {
       if (ancestors.size() == PathWalk.MAX_DEPTH) {
         throw RejectedException.invalid("Directories are nested too deeply");
@@ -77,18 +91,29 @@ final class SharedPaths {
         directory.id(),
         id -> {
           PathRole role = above.through(state, caller, directory);
-          return id.isLive()
-                  || !role.isReachable()
-                  || walk.isAllowed(directory, Permissions.EXECUTE)
+          return id.isLive() || role.userRole() == NamespaceRole.NONE || canSearch(role, directory)
               ? role
               : role.unreachable();
         });
   }
 
-  /// Returns whether a directory is shared with the caller or leads to one that is.
+  /// Checks a directory of a snapshot. Above the scope, it must admit the credential's user.
+  private boolean canSearch(PathRole role, Inode directory) {
+    return role.isReachable()
+        ? walk.isAllowed(directory, Permissions.EXECUTE)
+        : Permissions.isAllowed(state, caller.unconfined(), directory, Permissions.EXECUTE);
+  }
+
+  private boolean scopeExists(int namespace) {
+    if (scopeExists == null) {
+      scopeExists = Permissions.scopeExists(state, caller, namespace);
+    }
+    return scopeExists;
+  }
+
+  /// Returns whether a directory is a destination that the caller can reach, or leads to one.
   boolean isOnRoute(int namespace, InodeId directory) {
-    if (caller.grants().shares().stream().anyMatch(it -> it.directory().equals(directory))
-        && isReachable(namespace, directory)) {
+    if (destinations.contains(directory) && isReachable(namespace, directory)) {
       return true; // the common case needs no other share
     }
     return directory.view() == InodeId.SNAPSHOT_DIRECTORY_VIEW
@@ -96,7 +121,7 @@ final class SharedPaths {
         : routes(namespace, directory.view()).contains(directory);
   }
 
-  /// Returns the entries of a directory that lead to a share.
+  /// Returns the entries of a directory that lead to a destination.
   List<Dentry> visibleEntries(Inode directory) {
     int namespace = directory.namespace();
     InodeId id = directory.id();
@@ -120,11 +145,13 @@ final class SharedPaths {
 
   private Set<InodeId> findRoutes(int namespace, int view) {
     Set<InodeId> found = new TreeSet<>();
-    for (Share share : caller.grants().shares()) {
-      InodeId id = view == 0 ? share.directory() : share.directory().inView(view);
+    for (InodeId destination : destinations) {
+      InodeId id = view == 0 ? destination : destination.inView(view);
+      int maxDepth =
+          destination.value() == caller.grants().scope() ? PathWalk.MAX_DEPTH : Share.MAX_DEPTH;
       List<InodeId> route = new ArrayList<>();
       Optional<Inode> next = linked(namespace, id);
-      while (next.isPresent() && route.size() <= Share.MAX_DEPTH) {
+      while (next.isPresent() && route.size() <= maxDepth) {
         route.add(next.get().id());
         if (next.get().id().number() == InodeId.ROOT.number()) {
           found.addAll(isReachable(namespace, id) ? route : List.of());

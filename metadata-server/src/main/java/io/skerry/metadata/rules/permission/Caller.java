@@ -5,6 +5,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import java.util.List;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
@@ -12,8 +13,9 @@ import java.util.List;
 ///
 /// @param principal for example "user/alice"
 /// @param groups supplementary gids
-/// @param superuser true for administrators, mirror identities and the service itself
-/// @param scope the access token's scope as text; empty if unrestricted
+/// @param superuser true for administrators, mirror identities and the service itself, unless the
+///   scope is restricted
+/// @param scope the restrictions of the caller's credential
 /// @param grants the caller's grants in the namespace of the request
 /// @param names used only for error messages
 public record Caller(
@@ -22,7 +24,7 @@ public record Caller(
     int gid,
     List<Integer> groups,
     boolean superuser,
-    String scope,
+    TokenScope scope,
     CallerGrants grants,
     AccountNames names) {
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
@@ -32,29 +34,59 @@ public record Caller(
 
   public Caller {
     groups = List.copyOf(groups);
+    superuser &= scope.equals(TokenScope.FULL);
   }
 
-  /// Creates a caller without shares.
+  /// Creates a caller without shares. If it is confined, it reaches no file before [#in].
   public Caller(
-      String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
-    this(principal, uid, gid, groups, superuser, scope, CallerGrants.CHECKED, AccountNames.NUMERIC);
+      String principal,
+      int uid,
+      int gid,
+      List<Integer> groups,
+      boolean superuser,
+      TokenScope scope) {
+    this(
+        principal,
+        uid,
+        gid,
+        groups,
+        superuser,
+        scope,
+        scope.directory() == 0 ? CallerGrants.CHECKED : CallerGrants.NONE,
+        AccountNames.NUMERIC);
   }
 
   /// Creates a caller without a token scope.
   public Caller(String principal, int uid, int gid, List<Integer> groups, boolean superuser) {
-    this(principal, uid, gid, groups, superuser, "");
+    this(principal, uid, gid, groups, superuser, TokenScope.FULL);
   }
 
-  /// Returns the owner string for this caller's sessions. It includes the scope, so that a
-  /// restricted token cannot use the user's other sessions.
+  /// Returns the owner string for this caller's sessions and file handles. It includes the scope,
+  /// so that a restricted token cannot use those of the user's other credentials.
   public String sessionOwner() {
-    return scope.isEmpty() ? principal : principal + " (" + scope + ')';
+    return scope.equals(TokenScope.FULL)
+        ? principal
+        : principal + " (" + String.join("/", scope.parts()) + ')';
   }
 
   /// Extracts the principal from a [#sessionOwner] string.
   public static String principalOf(String sessionOwner) {
     int scope = sessionOwner.indexOf(" (");
     return scope < 0 ? sessionOwner : sessionOwner.substring(0, scope);
+  }
+
+  /// Extracts the scope from a [#sessionOwner] string.
+  public static TokenScope scopeOf(String sessionOwner) {
+    int start = sessionOwner.indexOf(" (");
+    return start < 0
+        ? TokenScope.FULL
+        : TokenScope.of(
+            List.of(sessionOwner.substring(start + 2, sessionOwner.length() - 1).split("/", -1)));
+  }
+
+  /// Returns whether the caller's credential is limited to one directory tree.
+  public boolean isConfined() {
+    return scope.directory() != 0;
   }
 
   /// Returns whether this is a mirror identity, which is a superuser only for files. The RPC layer
@@ -85,6 +117,12 @@ public record Caller(
   public Caller in(Namespace namespace) {
     return new Caller(
         principal, uid, gid, groups, superuser, scope, CallerGrants.of(this, namespace), names);
+  }
+
+  /// Returns this caller's user with the same roles and shares, but outside the directory too.
+  public Caller unconfined() {
+    var everywhere = new CallerGrants(grants.userRole(), grants.shares(), 0);
+    return new Caller(principal, uid, gid, groups, superuser, TokenScope.FULL, everywhere, names);
   }
 
   public Caller withNames(AccountNames changed) {

@@ -134,6 +134,11 @@ public final class Denials {
   /// Explains that an operation needs a role throughout the namespace.
   static RejectedException ofNamespaceRole(
       Caller caller, Namespace namespace, NamespaceRole needed) {
+    if (caller.isConfined()) {
+      return denied(
+          "the credential is limited to one directory, but the operation applies to all of /"
+              + namespace.name());
+    }
     String user = caller.names().of(Share.Grantee.user(caller.uid()));
     return ofRole(
         caller,
@@ -147,6 +152,12 @@ public final class Denials {
   /// @param requested the requested path below the root, as far as it is known
   public static RejectedException ofRole(
       Caller caller, Namespace namespace, NamespaceRole needed, List<String> requested) {
+    if (caller.isConfined() && caller.grants().confers(needed)) {
+      return denied(
+          ("the credential is limited to one directory in /%s; this is outside it, or the directory"
+                  + " has been deleted, or %s lacks this access to it")
+              .formatted(namespace.name(), caller.names().user(caller.uid())));
+    }
     // A snapshot cannot be shared, so the advice names the current directory.
     List<String> names =
         requested.indexOf(SNAPSHOTS) == 0 ? requested.stream().skip(2).toList() : requested;
@@ -175,7 +186,7 @@ public final class Denials {
                 needed,
                 namespace.name(),
                 caller.names().user(caller.uid()),
-                Permissions.role(caller, namespace),
+                Permissions.userRole(caller, namespace),
                 caller.grants().hasShares() ? " and no share that allows this here" : "",
                 caller.names().user(namespace.uid()),
                 command));

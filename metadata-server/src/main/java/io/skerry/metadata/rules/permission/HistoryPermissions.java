@@ -115,16 +115,18 @@ public final class HistoryPermissions {
                 version.namespace(), version.generation(), version.inode(), version.names(), bits));
   }
 
-  /// A version records no IDs of its ancestors. A caller with shares therefore needs a role where
-  /// the version is listed, and passes a private ancestor only if one like it still leads there.
+  /// A version records no IDs of its ancestors. A caller with shares or a scope therefore needs a
+  /// role where the version is listed. A share leads through a private ancestor only if one like it
+  /// still leads there.
   private boolean couldReach(FileVersion version, Inode then) {
     List<AccessControl> refusing =
         version.ancestors().stream()
             .filter(
                 it -> !Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
             .toList();
-    if (!caller.grants().hasShares()
-        || (refusing.isEmpty() && caller.grants().role() != NamespaceRole.NONE)) {
+    if (refusing.isEmpty()
+        ? caller.grants().role() != NamespaceRole.NONE
+        : !caller.grants().hasShares()) {
       return refusing.isEmpty();
     }
     return version.names().stream()
@@ -245,9 +247,11 @@ public final class HistoryPermissions {
     if (!file.id().isLive()) {
       return needed == NamespaceRole.READER && isAllowed(file, Permissions.READ);
     }
-    return links(present(file.namespace(), file.id()).orElse(file)).stream()
-        .anyMatch(
-            path -> path.role().granted().includes(needed) || (ifUnknown && !path.complete()));
+    List<PathAccess> links = links(present(file.namespace(), file.id()).orElse(file));
+    return links.stream().anyMatch(path -> path.role().granted().includes(needed))
+        || (ifUnknown
+            && !links.stream().allMatch(PathAccess::complete)
+            && Permissions.scopeExists(state, caller, file.namespace()));
   }
 
   /// Checks only the present permissions and path of an inode, which may have been deleted.
@@ -295,7 +299,7 @@ public final class HistoryPermissions {
     return links.stream()
         .anyMatch(
             path ->
-                path.role().at(caller, inode.id()).isReachable()
+                path.role().at(caller, inode).isReachable()
                     && (path.complete() || owner)
                     && (path.linked() || !linked));
   }
@@ -324,7 +328,9 @@ public final class HistoryPermissions {
               ? Optional.empty()
               : present(namespace, new InodeId(current));
       if (found.isEmpty()) {
-        access = new PathAccess(PathRole.start(caller), /* complete= */ false, /* linked= */ false);
+        access =
+            new PathAccess(
+                PathRole.start(caller).deleted(), /* complete= */ false, /* linked= */ false);
       } else {
         chain.add(found.get());
         current = found.get().parent();

@@ -27,6 +27,7 @@ public final class Permissions {
   public static final int STICKY = 01000;
   public static final int MAX_MODE = 07777;
 
+  private static final int MAX_DEPTH = 8_192;
   private static final int GROUP_EXECUTE = 010;
   private static final int ANY_EXECUTE = 0111;
 
@@ -90,9 +91,13 @@ public final class Permissions {
     }
   }
 
-  /// Returns the caller's role throughout a namespace. The namespace's original owner always has
-  /// every role, which prevents a lockout.
+  /// Returns the caller's role throughout a namespace. A confined caller has none.
   public static NamespaceRole role(Caller caller, Namespace namespace) {
+    return caller.isConfined() ? NamespaceRole.NONE : userRole(caller, namespace);
+  }
+
+  /// The namespace's original owner always has every role, which prevents a lockout.
+  static NamespaceRole userRole(Caller caller, Namespace namespace) {
     if (caller.superuser() || caller.uid() == namespace.uid()) {
       return NamespaceRole.OWNER;
     }
@@ -117,10 +122,26 @@ public final class Permissions {
     }
   }
 
+  /// Returns false if the caller is confined to a directory that has been deleted.
+  public static boolean scopeExists(StateReader state, Caller caller, int namespace) {
+    return !caller.isConfined()
+        || Ancestry.of(
+                state.forHistory(), namespace, new InodeId(caller.scope().directory()), MAX_DEPTH)
+            .isPresent();
+  }
+
+  /// Requires [#scopeExists], for an operation that resolves no path.
+  public static void requireScopeExists(StateReader state, Caller caller, int namespace)
+      throws RejectedException {
+    if (!scopeExists(state, caller, namespace)) {
+      throw Denials.denied("the credential is limited to a directory that has been deleted");
+    }
+  }
+
   /// Refuses an irreversible deletion by a caller who writes only through shares, so that the
   /// damage that a member does can be undone.
   public static void requireMayPurge(Caller caller) throws RejectedException {
-    if (!caller.grants().role().includes(NamespaceRole.WRITER)) {
+    if (!caller.grants().userRole().includes(NamespaceRole.WRITER)) {
       throw Denials.denied(
           "a share does not allow deleting permanently; ask an owner of the namespace or an"
               + " administrator");

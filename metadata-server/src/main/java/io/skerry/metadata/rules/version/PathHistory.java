@@ -61,8 +61,8 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
           directories.stream()
               .flatMap(
                   it -> children(state, walk, new FileTarget(namespace, it, List.of(name), true)))
-              // A share can lie below a directory that the caller may not search.
-              .filter(it -> caller.grants().hasShares() || permissions.canSearch(namespace, it))
+              // A share or scope can lie below a directory that the caller may not search.
+              .filter(it -> caller.grants().dependOnPath() || permissions.canSearch(namespace, it))
               .flatMap(it -> permissions.present(namespace, it).stream())
               .filter(
                   it ->

@@ -138,7 +138,7 @@ public final class VersionRetention {
               it ->
                   it.equals(name)
                       || (isVacant(it)
-                          && (former.contains(it) || removable(caller, it).test(version))));
+                          && (former.contains(it) || canPurgeAt(caller, it, version))));
           removed++;
         }
       }
@@ -155,6 +155,13 @@ public final class VersionRetention {
     }
     prune();
     return new Purged(removed, found - removed);
+  }
+
+  private boolean canPurgeAt(Caller caller, VersionName name, FileVersion version) {
+    return removable(caller, name).test(version)
+        && (!caller.isConfined()
+            || new HistoryPermissions(state, caller)
+                .canSearch(namespace, name.directory(), NamespaceRole.WRITER));
   }
 
   /// Returns the versions that may follow a file to another name. It omits those that the caller

@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,13 @@ import org.junit.jupiter.api.Test;
 /// P5: the sessions of a scoped access token are isolated from those of its user.
 class P5ScopedSessionTest {
   private static final Caller TOKEN =
-      new Caller(ALICE.principal(), ALICE.uid(), ALICE.gid(), ALICE.groups(), false, "/demo");
+      new Caller(
+          ALICE.principal(),
+          ALICE.uid(),
+          ALICE.gid(),
+          ALICE.groups(),
+          false,
+          new TokenScope(false, "demo"));
 
   private final MetadataFixture fixture = new MetadataFixture();
 

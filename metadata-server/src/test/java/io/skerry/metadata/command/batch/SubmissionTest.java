@@ -91,7 +91,8 @@ final class SubmissionTest {
     assertTrue(isAllowed(ALICE, UNLINK));
     assertTrue(
         isAllowed(
-            ALICE, new DiscardStagedFile(1, new StagedTarget(destination, new InodeId(5), 1))));
+            ALICE,
+            new DiscardStagedFile(1, new StagedTarget(ALICE, destination, new InodeId(5), 1))));
     assertTrue(isAllowed(ALICE, new RemoveExtendedAttribute(1, ALICE, at("f"), "user.a")));
     assertTrue(isAllowed(ALICE, new RemoveSyncJob(ALICE, "alice", "job")));
     assertTrue(isAllowed(ALICE, new Truncate(1, ALICE, at("f"), 0)));
