@@ -74,7 +74,7 @@ services:
         }
         generate master.key skerry-master-key-v1:
         generate metadata
-        for role in storage worker admin; do
+        for role in storage worker gateway admin; do
           generate $$role
           cp $$role ../export/$$role/
         done
@@ -82,6 +82,7 @@ services:
       - secrets:/etc/skerry/secrets
       - storage-secret:/etc/skerry/export/storage
       - worker-secret:/etc/skerry/export/worker
+      - gateway-secret:/etc/skerry/export/gateway
       - admin-secret:/etc/skerry/export/admin
 
   metadata-0:
@@ -110,6 +111,19 @@ services:
     environment: {<<: *servers, ROLE: worker, STATUS_PORT: 9422}
     volumes: ["worker-0:/var/lib/skerry", "worker-secret:/etc/skerry/secrets:ro"]
 
+  # Serves https://localhost:9430 to this machine and https://s3:9430 to other services, with a self-signed certificate.
+  s3:
+    <<: *server
+    hostname: s3
+    environment: {<<: *servers, STATUS_PORT: 9432}
+    command:
+      - |
+        skerry enroll gateway --metadata $$METADATA_SERVERS
+        exec skerry s3 serve --dir . --listen 0.0.0.0:9430 --public-url https://localhost:9430 --domain s3 \
+          --status-listen 0.0.0.0:9432
+    ports: ["127.0.0.1:9430:9430"]
+    volumes: ["s3:/var/lib/skerry", "gateway-secret:/etc/skerry/secrets:ro"]
+
   # Keeps a valid administrator identity for docker compose exec.
   admin:
     <<: *member
@@ -128,10 +142,12 @@ volumes:
   secrets:
   storage-secret:
   worker-secret:
+  gateway-secret:
   admin-secret:
   metadata-0:
   storage-0:
   storage-1:
   storage-2:
   worker-0:
+  s3:
   admin:

@@ -14,7 +14,7 @@
   <artifactId>skerry-standalone</artifactId>
 
   <name>Skerry Standalone Server</name>
-  <description>A metadata server, a storage node and a worker in one process.</description>
+  <description>A metadata server, a storage node, a worker and an S3 gateway in one process.</description>
 
   <properties>
     <layers.allowed>${layer.proto},${layer.servers},${layer.lib},${layer.services}</layers.allowed>
@@ -33,6 +33,10 @@
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-worker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-s3</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>

@@ -69,6 +69,10 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-daemon</artifactId>
       <!-- For the metrics endpoint; keeps Logback out of the command line. -->
       <exclusions>

@@ -63,6 +63,22 @@ worker:
   nodeSelector: {}
   tolerations: []
 
+# S3 gateways, behind the Service RELEASE-s3 on port 9430.
+s3:
+  replicas: 0
+  # Required if there are replicas: a kubernetes.io/tls Secret for the names that clients use.
+  tlsSecret: ""
+  # The URL that skerry s3 key create prints. Defaults to the Service's name in the cluster.
+  publicUrl: ""
+  # If set, BUCKET.domain addresses a bucket.
+  domain: ""
+  serviceType: ClusterIP
+  heapMiB: 512
+  extraMemoryMiB: 256
+  cpu: 250m
+  nodeSelector: {}
+  tolerations: []
+
 backup:
   # The interval of metadata backups, such as 1d, or "off". If empty, the chart leaves the schedule alone.
   every: ""

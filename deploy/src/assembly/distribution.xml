@@ -152,6 +152,9 @@
       <includes>
         <include>skerry-provision-*.jar</include>
         <include>picocli-*.jar</include>
+        <include>skerry-s3-*.jar</include>
+        <include>skerry-web-*.jar</include>
+        <include>jetty-*.jar</include>
       </includes>
     </fileSet>
     <fileSet>

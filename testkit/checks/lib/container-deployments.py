@@ -77,6 +77,7 @@ class HelmScenario:
     def run(self):
         self.install()
         keys = self.secrets()
+        self.serve_s3()
         self.scale_up()
         self.refuse_changes()
         self.roll()
@@ -142,6 +143,19 @@ class HelmScenario:
         wait_for("the disruption budgets",
                  lambda: run("kubectl", "get", "pdb", "-o=jsonpath={..disruptionsAllowed}") == "1 1")
         print("helm: the cluster initialized itself under restricted Pod Security and stored a file")
+
+    def serve_s3(self):
+        refused("s3.tlsSecret", lambda: self.helm({"s3.replicas": 1}))
+        key, certificate = (Path.home() / name for name in ("s3.key", "s3.crt"))
+        run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=s3",
+            "-keyout", key, "-out", certificate)
+        run("kubectl", "create", "secret", "tls", "s3", f"--cert={certificate}", f"--key={key}")
+        self.helm({"s3.replicas": 1, "s3.tlsSecret": "s3"})
+        self.await_ready()
+        require("https://fs-s3." in self.admin.shell("skerry s3 key create"), "the gateway has not registered")
+        self.helm({"s3.replicas": 0})
+        wait_for("the gateway to stop", lambda: not any("s3" in name for name in self.kubelet.pods))
+        print("helm: an S3 gateway enrolled and became ready")
 
     def scale_up(self):
         self.admin.shell("skerry key rotate --ca")

@@ -77,7 +77,7 @@ resources:
     sources:
       - secret: {name: {{ .Release.Name }}-enroll-{{ .role }}}
       {{- if eq .role "metadata" }}
-      {{- range list "enroll-storage" "enroll-worker" "enroll-admin" "master-key" }}
+      {{- range list "enroll-storage" "enroll-worker" "enroll-gateway" "enroll-admin" "master-key" }}
       - secret: {name: {{ $.Release.Name }}-{{ . }}}
       {{- end }}
       {{- end }}

@@ -7,7 +7,7 @@ They are separate objects because a machine can read every key of a Secret that 
 {{- if not (or (lookup "v1" "ConfigMap" $namespace "kube-root-ca.crt") (lookup "v1" "Namespace" "" "default")) }}
   {{- fail "rendering offline would replace the master key; create the Secrets and set generateSecrets=false" }}
 {{- end }}
-{{- range $key := list "master.key" "metadata" "storage" "worker" "admin" }}
+{{- range $key := list "master.key" "metadata" "storage" "worker" "gateway" "admin" }}
 {{- $master := eq $key "master.key" }}
 {{- $name := printf "%s-%s" $.Release.Name (ternary "master-key" (print "enroll-" $key) $master) }}
 {{- if not (lookup "v1" "Secret" $namespace $name) }}

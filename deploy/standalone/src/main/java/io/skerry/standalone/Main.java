@@ -30,10 +30,12 @@ import picocli.CommandLine.Option;
 /// user to standard error. Exit codes: 0 after SIGTERM or SIGINT, 1 on failure, 2 on wrong usage.
 @Command(
     name = "skerry server standalone",
-    header = "Run a metadata server, a storage node and a worker in one process.",
+    header = "Run a metadata server, a storage node, a worker and an S3 gateway in one process.",
     description = {
       "The first start initializes DIR and creates the namespace /data with one replica. Host, port"
           + " and site are fixed at the first start. Other machines can join if --host is given.",
+      "The S3 gateway listens on loopback port PORT+30 if that is free at the first start. Change or"
+          + " disable it in DIR/gateway/conf/s3.yaml.",
       "Set SKERRY_SERVER_HEAP for the heap size (default: by memory) and SKERRY_SERVER_OPTS for"
           + " other JVM options."
     },
@@ -161,6 +163,7 @@ public final class Main {
                 layout.dir(),
                 environment.variable("SKERRY_COMMAND").orElse("skerry"));
     banner.lines().forEach(Main::print);
+    opened.gatewayStatus().ifPresent(Main::print);
     opened.protection().stream()
         .flatMap(it -> it.lines().stream())
         .forEach(line -> print(Character.toUpperCase(line.charAt(0)) + line.substring(1)));

@@ -2,6 +2,7 @@ package io.skerry.standalone;
 
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.S3Config;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.runtime.Daemon;
@@ -12,6 +13,7 @@ import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.LocalGateway;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalNode;
 import io.skerry.provision.local.StandaloneDirectory;
@@ -28,8 +30,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A metadata server, a storage node and a worker in one JVM. They are the same servers as in a
-/// cluster and communicate over mutual TLS. A node that was removed from the cluster is skipped.
+/// A metadata server, a storage node, a worker and an S3 gateway in one JVM. They are the same
+/// servers as in a cluster and communicate over mutual TLS. A node that was removed from the
+/// cluster is skipped.
 public final class StandaloneServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneServer.class);
 
@@ -39,6 +42,8 @@ public final class StandaloneServer implements AutoCloseable {
 
   /// Newest first, which is the order in which they stop.
   private final Deque<AutoCloseable> running = new ConcurrentLinkedDeque<>();
+
+  private volatile Optional<EmbeddedGateway> gateway = Optional.empty();
 
   /// Locks the cluster's directory and initializes it if it is new.
   ///
@@ -60,13 +65,39 @@ public final class StandaloneServer implements AutoCloseable {
   ///
   /// @throws ProvisionException if a node refuses to start; the caller must still close this server
   public void start() throws IOException {
+    gateway = configureGateway();
     startNode(metadataNode());
-    directory.startNodes(this::startNode);
+    directory.startNodes(
+        node -> {
+          // The cluster can now issue identities. The gateway starts alongside the other nodes.
+          if (node.role() == ServerRole.STORAGE) {
+            gateway.ifPresent(EmbeddedGateway::start);
+          }
+          startNode(node);
+        });
     if (running.size() == 1) {
       throw ProvisionException.refusal(
           RefusalCode.NODE_REMOVED,
           "all nodes in " + layout.dir() + " were removed from the cluster");
     }
+    var _ = gatewayStatus();
+    directory.markReady();
+  }
+
+  private Optional<EmbeddedGateway> configureGateway() throws IOException {
+    LocalGateway files = new LocalGateway(layout);
+    try {
+      return Optional.of(files.configure())
+          .filter(S3Config::enabled)
+          .map(config -> new EmbeddedGateway(files, config));
+    } catch (ConfigException e) {
+      throw ProvisionException.of(Daemon.describe(e));
+    }
+  }
+
+  /// Returns a line with the S3 endpoint or the reason why there is none, unless it is disabled.
+  public Optional<String> gatewayStatus() {
+    return gateway.map(EmbeddedGateway::awaitStart);
   }
 
   public LocalNode metadataNode() {
@@ -148,6 +179,7 @@ public final class StandaloneServer implements AutoCloseable {
   /// Stops all nodes and unlocks the directory. May be called from any thread.
   @Override
   public void close() {
+    gateway.ifPresent(StandaloneServer::stop);
     for (AutoCloseable next = running.poll(); next != null; next = running.poll()) {
       stop(next);
     }

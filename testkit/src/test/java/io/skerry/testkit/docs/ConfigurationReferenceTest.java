@@ -7,6 +7,7 @@ import io.skerry.client.config.ClientKey;
 import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.ConfigKey;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.S3Config;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
@@ -85,6 +86,7 @@ final class ConfigurationReferenceTest {
             + server("Metadata server: `metadata.yaml`", MetadataConfig.class)
             + server("Storage node: `storage.yaml`", StorageConfig.class)
             + server("Worker: `worker.yaml`", WorkerConfig.class)
+            + server("S3 gateway of a standalone server: `s3.yaml`", S3Config.class)
             + CLIENT
             + client(ClientKey.Section.TOP)
             + "\n### Entries of `clusters`\n"

@@ -12,6 +12,8 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,8 @@ import org.eclipse.jetty.util.ssl.X509;
 
 /// The certificate chain and key that a server presents to its clients. Immutable.
 public final class ServerCertificate {
-  private static final Pattern PKCS8 = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)");
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]+)-----");
 
   private final KeyStore keyStore;
   private final X509 names;
@@ -42,7 +45,7 @@ public final class ServerCertificate {
     names = new X509("server", chain.getFirst());
   }
 
-  /// Reads a PEM certificate chain and its unencrypted PKCS #8 key, RSA or EC.
+  /// Reads a PEM certificate chain and its unencrypted RSA or EC key.
   ///
   /// @throws IOException if a file is unreadable or invalid, or the two do not belong together
   public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
@@ -52,25 +55,27 @@ public final class ServerCertificate {
     } catch (GeneralSecurityException e) {
       throw new IOException(certificateFile + ": not a PEM certificate", e);
     }
-    Matcher pem = PKCS8.matcher(Files.readString(keyFile, StandardCharsets.ISO_8859_1));
+    Matcher pem = KEY.matcher(Files.readString(keyFile, StandardCharsets.ISO_8859_1));
     if (!pem.find()) {
       throw new IOException(
-          keyFile + ": not an unencrypted PKCS #8 key; convert it with: openssl pkey -in FILE");
+          keyFile + ": not an unencrypted PEM key; convert it with: openssl pkey -in FILE");
     }
     try {
-      return new ServerCertificate(
-          chain, keyOf(chain.getFirst(), pem.group(1)), certificateFile, keyFile);
+      return new ServerCertificate(chain, keyOf(chain.getFirst(), pem), certificateFile, keyFile);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(keyFile + ": not the RSA or EC key of " + certificateFile, e);
     }
   }
 
-  private static PrivateKey keyOf(X509Certificate certificate, String base64)
+  private static PrivateKey keyOf(X509Certificate certificate, Matcher pem)
       throws GeneralSecurityException {
     String algorithm = certificate.getPublicKey().getAlgorithm();
+    byte[] der = Base64.getMimeDecoder().decode(pem.group(2));
+    if (!pem.group(1).isEmpty()) {
+      der = toPkcs8(der, certificate);
+    }
     PrivateKey key =
-        KeyFactory.getInstance(algorithm)
-            .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64)));
+        KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
     Signature signature =
         Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
     signature.initSign(key);
@@ -80,6 +85,20 @@ public final class ServerCertificate {
       throw new GeneralSecurityException("the public keys differ");
     }
     return key;
+  }
+
+  /// Wraps a PKCS #1 or SEC 1 key, as cert-manager writes them. The public key starts with the
+  /// algorithm's identifier, which is shorter than 128 bytes.
+  private static byte[] toPkcs8(byte[] key, X509Certificate certificate) {
+    byte[] publicKey = certificate.getPublicKey().getEncoded();
+    int start = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7f : 0);
+    byte[] algorithm = Arrays.copyOfRange(publicKey, start, start + 2 + publicKey[start + 1]);
+    return Der.sequence(Der.integer(0), algorithm, Der.value(Der.OCTET_STRING, key));
+  }
+
+  /// Returns the end of the certificate's validity.
+  public Instant expiresAt() {
+    return chain.getFirst().getNotAfter().toInstant();
   }
 
   /// Reads the files again, and returns their certificate if it is another one.

@@ -24,7 +24,7 @@ public final class EnrollmentSecret {
 
   /// Returns whether members of a role can enroll.
   public static boolean supports(Role role) {
-    return role.isServer() || role == Role.ADMIN;
+    return role.isServer() || role == Role.ADMIN || role == Role.GATEWAY;
   }
 
   /// Reads the file in `directory` that is named after the role, ignoring surrounding whitespace.

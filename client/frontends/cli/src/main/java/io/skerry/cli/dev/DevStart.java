@@ -4,6 +4,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
 import io.skerry.provision.ServerRole;
@@ -63,6 +64,7 @@ public final class DevStart extends Subcommand {
       existing.ifPresent(this::requireMatchingOptions);
       new ClusterStart(cluster, new ShellLauncher(context())).run(plan);
     }
+    boolean s3 = new GatewayProcess(cluster.layout()).start(new ShellLauncher(context()));
     AotTrainingLauncher.start(context(), cluster.layout().dir());
     printLine("");
     new StatusText(cluster).print(terminal());
@@ -71,6 +73,10 @@ public final class DevStart extends Subcommand {
       printLine("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
     }
     printLine("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(context().command()));
+    if (s3) {
+      printLine(
+          "For S3 clients, get an AWS profile with: " + context().command() + " s3 key create");
+    }
     return ExitCode.DONE;
   }
 

@@ -3,6 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
@@ -30,6 +31,7 @@ public final class DevStop extends Subcommand {
           List<ServerProcess> processes = cluster.processes();
           long alive =
               processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
+          new GatewayProcess(cluster.layout()).stop();
           List<String> killed = ClusterStop.stop(processes);
           new RelayController(cluster).stop();
           String forced =

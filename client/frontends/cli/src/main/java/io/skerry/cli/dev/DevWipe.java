@@ -4,6 +4,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.StandaloneProcess;
@@ -34,6 +35,7 @@ public final class DevWipe extends Subcommand {
           StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
           standalone.awaitInitialized();
           if (cluster.exists()) {
+            new GatewayProcess(cluster.layout()).stop();
             ClusterStop.stop(cluster.processes());
             new RelayController(cluster).stop();
           }

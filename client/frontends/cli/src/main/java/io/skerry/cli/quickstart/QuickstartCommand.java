@@ -10,6 +10,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ public final class QuickstartCommand extends Subcommand {
             : "Starting a standalone server: metadata server, storage node and worker in one"
                 + " process");
     new ClusterStart(cluster, new ShellLauncher(context())).runDemo();
+    boolean s3 = new GatewayProcess(cluster.layout()).start(new ShellLauncher(context()));
     Clients clients = new Clients(context(), dir, runner);
     SampleTree tree = SampleTree.choose(context());
     if (existing) {
@@ -80,7 +82,7 @@ public final class QuickstartCommand extends Subcommand {
     } finally {
       SampleTree.delete(scratch);
     }
-    suggest(cluster);
+    suggest(cluster, s3);
     printLine("");
     terminal()
         .step("quickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
@@ -142,7 +144,7 @@ public final class QuickstartCommand extends Subcommand {
     }
   }
 
-  private void suggest(LocalCluster cluster) {
+  private void suggest(LocalCluster cluster, boolean s3) {
     step("Running servers");
     new StatusText(cluster).print(terminal());
     printLine("");
@@ -153,6 +155,10 @@ public final class QuickstartCommand extends Subcommand {
     suggest("--as admin console", "open the web console");
     suggest("ls -l " + TARGET, "list files as alice");
     suggest("sync --help", "keep your own folders in sync");
+    if (s3) {
+      suggest("s3 export " + TARGET + " quickstart", "make these files an S3 bucket");
+      suggest("s3 key create", "get an AWS profile for it");
+    }
     suggest("user invite --help", "invite a colleague");
     suggest("health", "check the cluster");
     if (cluster.layout().readOrFail().standalone()) {

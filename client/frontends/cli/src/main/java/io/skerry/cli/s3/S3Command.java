@@ -6,7 +6,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "s3",
     header = "Serve files over the S3 protocol, and manage keys and buckets.",
-    subcommands = {S3KeyCommand.class},
+    subcommands = {
+      S3KeyCommand.class,
+      S3Export.class,
+      S3Unexport.class,
+      S3List.class,
+      S3Serve.class
+    },
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry s3 key create"})
+    footer = {"  skerry s3 key create", "  skerry s3 export /data/team team"})
 public final class S3Command {}

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
           + " first metadata server creates the cluster once all other metadata servers and storage"
           + " nodes are running this command on empty directories. Servers use the default ports,"
           + " and their status ports listen on all interfaces.",
-      "For admin, adds a new administrator identity to your configuration file.",
+      "For admin and gateway, adds a new identity to your configuration file.",
       "Waits for the cluster for 15 minutes, or for --timeout."
     },
     footer = {
@@ -42,7 +42,7 @@ public final class EnrollCommand extends Subcommand {
   private static final int TIMEOUT_SECONDS = 900;
   private static final int INIT_TIMEOUT_SECONDS = 300;
 
-  @Parameters(paramLabel = "ROLE", description = "metadata, storage, worker or admin.")
+  @Parameters(paramLabel = "ROLE", description = "metadata, storage, worker, gateway or admin.")
   private String roleName = "";
 
   @Option(
@@ -94,7 +94,9 @@ public final class EnrollCommand extends Subcommand {
         Role.parse(roleName)
             .filter(EnrollmentSecret::supports)
             .orElseThrow(
-                () -> CommandException.usage("ROLE must be metadata, storage, worker or admin"));
+                () ->
+                    CommandException.usage(
+                        "ROLE must be metadata, storage, worker, gateway or admin"));
     Deployment deployment =
         new Deployment(
             metadata.stream().map(it -> Enrollment.address(Role.METADATA, it)).toList(),
@@ -108,15 +110,15 @@ public final class EnrollCommand extends Subcommand {
             reason -> context().terminal().note("waiting for the cluster: " + reason));
     printLine(
         "enrolled as "
-            + (role.isServer() ? enrollServer(enrollment, role) : enrollAdmin(enrollment)));
+            + (role.isServer() ? enrollServer(enrollment, role) : enrollClient(enrollment, role)));
     return ExitCode.DONE;
   }
 
-  private String enrollAdmin(Enrollment enrollment) throws IOException {
+  private String enrollClient(Enrollment enrollment, Role role) throws IOException {
     if (!host.isEmpty() || !settings.isEmpty()) {
       throw CommandException.usage("--host and --set apply only to servers");
     }
-    RegisteredIdentity identity = enrollment.enrollAdmin(context().processEnvironment());
+    RegisteredIdentity identity = enrollment.enrollClient(role, context().processEnvironment());
     JoinCommand.printOtherDefault(context().terminal(), identity);
     return identity.name();
   }

@@ -9,14 +9,22 @@ import java.util.concurrent.TimeUnit;
 /// until its unfinished files are put away.
 public final class CancelOnSignal implements AutoCloseable {
   /// A command that takes longer to stop is waiting for a pipe or an unreachable server.
-  private static final long TIMEOUT_SECONDS = 5;
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread hook = new Thread(this::cancel, "cancel-on-signal");
   private final CountDownLatch signal = new CountDownLatch(1);
   private volatile Runnable action = () -> {};
 
+  private final Duration timeout;
+
   public CancelOnSignal() {
+    this(DEFAULT_TIMEOUT);
+  }
+
+  /// @param timeout how long the exit waits for the command
+  public CancelOnSignal(Duration timeout) {
+    this.timeout = timeout;
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
@@ -42,7 +50,7 @@ public final class CancelOnSignal implements AutoCloseable {
     signal.countDown();
     action.run();
     try {
-      boolean _ = closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      boolean _ = closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
 
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Enrolls a server or an administrator with a reusable secret, and retries while the cluster is
-/// unavailable.
+/// Enrolls a server, a gateway or an administrator with a reusable secret, and retries while the
+/// cluster is unavailable.
 ///
 /// @param timeout how long to retry; the last UNAVAILABLE error is then thrown
 /// @param onWait receives the reason for waiting whenever it changes
@@ -45,10 +45,12 @@ public record Enrollment(Deployment deployment, Duration timeout, Consumer<Strin
         });
   }
 
-  /// Adds a new administrator identity to the user's configuration file.
-  public RegisteredIdentity enrollAdmin(ProcessEnvironment environment) throws IOException {
+  /// Adds a new administrator or gateway identity to the user's configuration file.
+  public RegisteredIdentity enrollClient(Role role, ProcessEnvironment environment)
+      throws IOException {
     JoinKey key = JoinKey.create();
-    JoinedIdentity identity = retry(() -> deployment.enroll(Role.ADMIN, "admin", key, List.of()));
+    String name = role == Role.GATEWAY ? GatewayIdentity.NAME : "admin";
+    JoinedIdentity identity = retry(() -> deployment.enroll(role, name, key, List.of()));
     // Some of the metadata servers may not have joined yet.
     List<String> servers =
         Stream.concat(

@@ -49,6 +49,7 @@ public record LocalLayout(Path dir, Runnable onChange) {
           "keys",
           "identities",
           "hints",
+          LocalGateway.DIRECTORY,
           LocalLayout.RELAY,
           "init.yaml",
           LocalClusterFile.FILE);

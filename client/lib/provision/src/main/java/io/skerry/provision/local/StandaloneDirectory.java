@@ -178,9 +178,8 @@ public final class StandaloneDirectory implements AutoCloseable {
         .orElseThrow();
   }
 
-  /// Starts the storage node and the worker, and marks the server as ready. On the first start they
-  /// join the cluster and, unless it was restored, the first namespace is created. The metadata
-  /// server must be running.
+  /// Starts the storage node and the worker. On the first start they join the cluster and, unless
+  /// it was restored, the first namespace is created. The metadata server must be running.
   public void startNodes(NodeStarter starter) throws IOException {
     if (Files.exists(marker())) {
       provision(starter);
@@ -188,6 +187,10 @@ public final class StandaloneDirectory implements AutoCloseable {
       starter.start(node(ServerRole.STORAGE));
       starter.start(node(ServerRole.WORKER));
     }
+  }
+
+  /// Tells other processes that the server is ready.
+  public void markReady() throws IOException {
     files.ready().write(ProcessHandle.current().pid());
   }
 

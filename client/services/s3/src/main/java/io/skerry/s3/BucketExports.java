@@ -1,0 +1,106 @@
+package io.skerry.s3;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+
+/// Publishes existing directories as buckets, with a user's own permissions. An export is a
+/// symbolic link in the root of [Gateway#NAMESPACE]. It grants no access: each request is checked
+/// against the directory. Thread-safe.
+public final class BucketExports {
+  private static final String ROOT = "/" + Gateway.NAMESPACE;
+
+  private final Skerry skerry;
+  private final FileSystem files;
+
+  public BucketExports(Skerry skerry) {
+    this.skerry = skerry;
+    this.files = skerry.files();
+  }
+
+  /// Makes a directory a bucket. Succeeds if it already is one under this name.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT for a name that S3 does not allow; NOT_A_DIRECTORY;
+  ///   ALREADY_EXISTS if another directory has the name
+  public Gateway.Entry export(String directory, String bucket) throws SkerryException {
+    String link = link(bucket);
+    String target = files.realPath(directory);
+    if (target.equals("/") || target.equals(ROOT)) {
+      throw SkerryException.of(
+          ErrorCode.INVALID_ARGUMENT, directory, "cannot be a bucket; choose a directory below it");
+    }
+    if (!files.stat(target).isDirectory()) {
+      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, directory);
+    }
+    createNamespace();
+    try {
+      return entry(files.createSymbolicLink(link, target));
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+        throw e;
+      }
+      Gateway.Entry existing = entry(files.stat(link));
+      if (existing.directory().equals(target)) {
+        return existing;
+      }
+      throw SkerryException.of(
+          ErrorCode.ALREADY_EXISTS,
+          bucket,
+          "user " + existing.owner() + " has a bucket with this name; choose another",
+          e);
+    }
+  }
+
+  private void createNamespace() throws SkerryException {}
+
+  /// Removes an export and keeps its files. Only its owner or an administrator may.
+  ///
+  /// @return the former bucket
+  /// @throws SkerryException NOT_FOUND; IS_A_DIRECTORY if the bucket was created through S3
+  public Gateway.Entry unexport(String bucket) throws SkerryException {
+    String link = link(bucket);
+    if (!files.exists(link)) {
+      throw SkerryException.of(ErrorCode.NOT_FOUND, bucket, "no such bucket");
+    }
+    Gateway.Entry entry = entry(files.stat(link));
+    if (!entry.exported()) {
+      throw SkerryException.of(
+          ErrorCode.IS_A_DIRECTORY,
+          bucket,
+          "not an export; to delete this bucket and its files, run: skerry rm -r " + link);
+    }
+    files.delete(link);
+    return entry;
+  }
+
+  /// Returns all buckets in name order, including those that the user cannot open.
+  public List<Gateway.Entry> list() throws SkerryException {
+    if (!files.exists(ROOT)) {
+      return List.of();
+    }
+    return files.list(ROOT).toList().stream()
+        .filter(it -> (it.isDirectory() || it.isSymbolicLink()) && BucketNames.isValid(it.name()))
+        .map(BucketExports::entry)
+        .toList();
+  }
+
+  private static String link(String bucket) throws SkerryException {
+    if (!BucketNames.isValid(bucket)) {
+      throw SkerryException.of(ErrorCode.INVALID_ARGUMENT, bucket, BucketNames.RULE);
+    }
+    return ROOT + '/' + bucket;
+  }
+
+  private static Gateway.Entry entry(FileStatus status) {
+    return new Gateway.Entry(
+        status.name(),
+        status.linkTarget().orElse(ROOT + '/' + status.name()),
+        status.isSymbolicLink(),
+        status.owner(),
+        status.mtime());
+  }
+}
