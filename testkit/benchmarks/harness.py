@@ -1,4 +1,4 @@
-"""Process control, options and reporting for compare.py, sync.py and mirror.py."""
+"""Process control, options and reporting for compare.py, sync.py, mirror.py and s3.py."""
 import argparse
 import contextlib
 import fcntl

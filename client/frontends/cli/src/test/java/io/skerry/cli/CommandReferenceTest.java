@@ -54,7 +54,7 @@ final class CommandReferenceTest {
     String groups = help.substring(help.indexOf("\nGetting started:"), help.indexOf("\nExamples:"));
     assertEquals(
         subcommands(root).map(CommandLine::getCommandName).toList(),
-        Pattern.compile("(?m)^  ([a-z-]+)")
+        Pattern.compile("(?m)^  ([a-z0-9-]+)")
             .matcher(groups)
             .results()
             .map(row -> row.group(1))
