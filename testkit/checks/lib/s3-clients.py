@@ -285,7 +285,7 @@ def await_progress(clients, event):
 
 
 def inject_faults(clients, gateways):
-    groups = sorted({0, json.loads(run(SKERRY, "namespace", "show", "demo", "--json"))["group"]})
+    groups = sorted({0, json.loads(run(SKERRY, "namespace", "show", "demo", "--json"))["metadataGroup"]})
     for number in range(ROUNDS):
         gateway = gateways[number % 2]
         balancer.await_transfer(gateway.port)

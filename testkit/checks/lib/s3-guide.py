@@ -38,10 +38,24 @@ def run(user, text, *command):
     return result.stdout
 
 
+def fill_in(user, text):
+    """Replaces the placeholders with the values that the guide tells the reader to look up."""
+    def setting(name, profile="skerry"):
+        return run(user, f"aws configure get {name} --profile {profile}", "bash", "-c").strip()
+
+    if text.endswith("revoke KEY"):
+        return text.replace("KEY", setting("aws_access_key_id", "viewer"))
+    if "CREATE SECRET" in text:
+        text = text.replace("'KEY'", repr(setting("aws_access_key_id")))
+        text = text.replace("'SECRET'", repr(setting("aws_secret_access_key")))
+        return text.replace("127.0.0.1:9430", setting("endpoint_url").removeprefix("http://"))
+    return text
+
+
 def shell(user, line):
     if variable := re.fullmatch(r"export (\w+)=(\S+)", line):
         exports.setdefault(user, {})[variable[1]] = variable[2]
-    return run(user, line, "bash", "-eo", "pipefail", "-c")
+    return run(user, fill_in(user, line), "bash", "-eo", "pipefail", "-c")
 
 
 def share_team_folder():
@@ -63,7 +77,7 @@ def main():
             for line in code.replace("\\\n", "").splitlines():
                 shell(user, line)
         else:
-            run(user, code, sys.executable, "-c", *[DUCKDB] * (language == "sql"))
+            run(user, fill_in(user, code), sys.executable, "-c", *[DUCKDB] * (language == "sql"))
     print(f"the guide's {len(blocks)} examples work")
 
 

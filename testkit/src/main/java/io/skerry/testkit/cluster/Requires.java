@@ -31,6 +31,7 @@ public @interface Requires {
     FAKETIME,
     PROMTOOL,
     MINIO,
+    CURL,
     ATTRIBUTE_TOOLS
   }
 
@@ -56,6 +57,7 @@ public @interface Requires {
         case BROWSER -> Prerequisites.programs("chromium", "chromedriver");
         case FUSE -> Prerequisites.fuse();
         case PROMTOOL -> Prerequisites.programs("promtool");
+        case CURL -> Prerequisites.programs("curl");
         case MINIO -> Prerequisites.programs("minio");
         case FAKETIME -> Prerequisites.programs("faketime");
         case ATTRIBUTE_TOOLS -> Prerequisites.programs("getfacl", "setfacl", "setfattr", "setpriv");

@@ -10,14 +10,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.LocalGateway;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.StandaloneDirectory.Options;
 import io.skerry.standalone.StandaloneServer;
@@ -127,9 +132,17 @@ class StandaloneTest {
   @Test
   void resumesAnInterruptedFirstStartAndKeepsItsDataAndAddress() throws Exception {
     open(onPort(0)).close();
+    LocalGateway gateway = new LocalGateway(new LocalLayout(dir()));
+    int s3Port = gateway.configure().listen().port();
+    String endpoint = "http://127.0.0.1:" + s3Port;
     try (StandaloneServer server = open(STORED)) {
-      server.start();
+      try (ServerSocket _ = new ServerSocket(s3Port, 1, InetAddress.getLoopbackAddress())) {
+        server.start();
+        assertTrue(server.gatewayStatus().orElseThrow().contains("cannot start"));
+      }
       assertTrue(cli().succeed("namespace", "create", "more").contains("one replica"));
+      await().atMost(TIMEOUT).until(() -> cli().succeed("s3", "key", "create").contains(endpoint));
+      revokeGateway();
       try (Skerry admin = connect()) {
         Contents.write(admin.files(), "/more/file", content(FILES));
       }
@@ -147,6 +160,20 @@ class StandaloneTest {
         Skerry admin = connect()) {
       server.start();
       assertArrayEquals(content(FILES), Contents.read(admin.files(), "/more/file"));
+      assertEquals(Optional.of("S3 endpoint: " + endpoint), server.gatewayStatus());
+      revokeGateway(); // it has a new identity
+    }
+  }
+
+  private void revokeGateway() throws IOException {
+    try (Skerry admin = connect()) {
+      Credentials credentials = admin.cluster().credentials();
+      List<CredentialStatus> gateways =
+          credentials.listAll(CredentialKind.DEVICE).stream()
+              .filter(it -> it.role() == Role.GATEWAY)
+              .toList();
+      assertEquals(1, gateways.size(), gateways.toString());
+      var _ = credentials.revoke(CredentialKind.DEVICE, gateways.getFirst().id());
     }
   }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     description =
         "Changes to the jobs take effect without a restart. To run the daemon in the background,"
             + " use skerry sync start.",
-    footer = {"  skerry sync daemon", "  skerry sync daemon --metrics-port 9432"})
+    footer = {"  skerry sync daemon", "  skerry sync daemon --metrics-port 9452"})
 final class SyncDaemonCommand extends Subcommand {
   @Option(
       names = "--metrics-port",
