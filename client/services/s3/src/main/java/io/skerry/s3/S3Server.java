@@ -1,18 +1,43 @@
 package io.skerry.s3;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
 import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.s3.api.Buckets;
+import io.skerry.s3.api.Operations;
+import io.skerry.s3.auth.KeyCache;
 import io.skerry.web.ListenAddress;
 import io.skerry.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
-import org.eclipse.jetty.server.handler.DefaultHandler;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.handler.GracefulHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A running S3 gateway. It keeps no state beyond caches. Thread-safe.
 public final class S3Server implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
+  private static final int MAX_CONNECTIONS = 1024;
+  private static final int MAX_RESPONSE_HEADER_BYTES = 64 << 10;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MIN_REGISTRATION_DELAY = Duration.ofMillis(100);
+  private static final Duration MAX_REGISTRATION_DELAY = Duration.ofSeconds(10);
+
+  private final RequestMetrics requests = new RequestMetrics();
+  private final KeyCache keys;
+  private final GracefulHandler handler;
   private final WebServer server;
   private final URI endpoint;
+  private final Thread registration;
+  private volatile boolean registered;
 
   /// How clients reach a gateway.
   ///
@@ -25,11 +50,23 @@ public final class S3Server implements AutoCloseable {
     }
   }
 
-  private S3Server(Options options) throws IOException {
+  private S3Server(Gateway gateway, Options options) throws IOException {
+    keys = new KeyCache(gateway);
+    Operations operations =
+        new Operations(keys, new Buckets(gateway, BucketNames::isValid, BucketNames.RULE));
+    handler = new GracefulHandler(new S3Handler(operations, options.domain(), requests));
     server =
         new WebServer(
-            options.address(), new WebServer.Settings("s3", 1024, _ -> {}), new DefaultHandler());
+            options.address(),
+            new WebServer.Settings("s3", MAX_CONNECTIONS, S3Server::configure),
+            handler);
     endpoint = URI.create(options.publicUrl().orElse(server.uri()).toString().replaceAll("/$", ""));
+    registration = Thread.ofVirtual().name("s3-registration").start(() -> register(gateway));
+  }
+
+  private static void configure(HttpConfiguration http) {
+    http.setUriCompliance(UriCompliance.UNSAFE); // keys come from the raw path
+    http.setMaxResponseHeaderSize(MAX_RESPONSE_HEADER_BYTES);
   }
 
   /// Starts serving without waiting for the cluster, and registers the endpoint in the background.
@@ -37,7 +74,28 @@ public final class S3Server implements AutoCloseable {
   /// @param skerry a client with the gateway role; the caller closes it after the server
   /// @throws IOException if the address cannot be bound
   public static S3Server start(Skerry skerry, Options options) throws IOException {
-    return new S3Server(options);
+    return new S3Server(skerry.files().extension(Gateway.class), options);
+  }
+
+  private void register(Gateway gateway) {
+    long delay = MIN_REGISTRATION_DELAY.toMillis();
+    while (!handler.isShutdown()) {
+      try {
+        gateway.register(endpoint.toString());
+        registered = true;
+        return;
+      } catch (SkerryException e) {
+        if (!handler.isShutdown()) {
+          LOG.warn("cannot register the S3 endpoint, retrying: {}", e.getMessage());
+        }
+      }
+      try {
+        Thread.sleep(delay);
+      } catch (InterruptedException e) {
+        return;
+      }
+      delay = Math.min(2 * delay, MAX_REGISTRATION_DELAY.toMillis());
+    }
   }
 
   /// Returns the URL for clients, without a final slash: the public URL, or else the listen address
@@ -48,15 +106,35 @@ public final class S3Server implements AutoCloseable {
 
   /// Returns whether the cluster has accepted the registration and the server is not closing.
   public boolean isReady() {
-    return true;
+    return registered && !handler.isShutdown();
   }
 
   /// Registers the gateway's metrics.
-  public void bindMetrics(ServerMetrics metrics) {}
+  public void bindMetrics(ServerMetrics metrics) {
+    requests.bind(metrics);
+    metrics.gauge(
+        "skerry_s3_active_requests",
+        "S3 requests in progress.",
+        () -> (double) handler.getCurrentRequestCount());
+    metrics.gauge(
+        "skerry_s3_active_keys",
+        "Access keys for which the gateway holds a client.",
+        () -> (double) keys.size());
+  }
 
   /// Refuses new requests, waits up to ten seconds for those in progress, and aborts the rest.
   @Override
   public void close() {
+    var drained = handler.shutdown();
+    registration.interrupt();
+    try {
+      drained.get(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("aborting {} S3 requests", handler.getCurrentRequestCount());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     server.close();
+    keys.close();
   }
 }

@@ -1,0 +1,61 @@
+package io.skerry.s3.api;
+
+import io.skerry.client.FileSystem;
+import io.skerry.client.s3.Bucket;
+import io.skerry.client.s3.Gateway;
+import io.skerry.s3.auth.KeyCache.Caller;
+import io.skerry.s3.payload.Payload;
+import io.skerry.s3.wire.Exchange;
+import io.skerry.s3.wire.S3Error;
+import io.skerry.s3.wire.S3Exception;
+import io.skerry.s3.wire.S3Request;
+import io.skerry.s3.wire.Work;
+import java.io.IOException;
+import java.time.Duration;
+
+/// An authenticated request.
+record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets) {
+  /// Well below the read timeouts of SDKs and load balancers.
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
+
+  String key() {
+    return request.key();
+  }
+
+  FileSystem files() {
+    return caller.files();
+  }
+
+  /// Looks up the bucket of the request.
+  Gateway.Entry entry() throws IOException {
+    return entry(request.bucket(), "x-amz-expected-bucket-owner");
+  }
+
+  /// Looks up a bucket, which must belong to the user in `ownerHeader` if that is present.
+  Gateway.Entry entry(String name, String ownerHeader) throws IOException {
+    Gateway.Entry entry = buckets.find(name).orElseThrow(Failures::noSuchBucket);
+    String owner = request.header(ownerHeader);
+    if (!owner.isEmpty() && !owner.equals(entry.owner())) {
+      throw S3Error.ACCESS_DENIED.because("The bucket does not have the expected owner.");
+    }
+    return entry;
+  }
+
+  /// Looks up the bucket of the request and returns the caller's view of it.
+  Bucket bucket() throws IOException {
+    return bucket(entry());
+  }
+
+  Bucket bucket(Gateway.Entry entry) throws IOException {
+    return files().extension(Bucket.Source.class).at(entry.directory());
+  }
+
+  Payload payload() throws S3Exception {
+    return new Payload(request, exchange.body(), caller.chunkSignatures(), true);
+  }
+
+  /// See [Exchange#keepAlive].
+  <T> T keepAlive(Work<T> work) throws IOException {
+    return exchange.keepAlive(KEEP_ALIVE_INTERVAL, work);
+  }
+}

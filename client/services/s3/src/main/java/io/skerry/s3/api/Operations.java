@@ -1,0 +1,98 @@
+package io.skerry.s3.api;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.s3.auth.KeyCache;
+import io.skerry.s3.auth.KeyCache.Caller;
+import io.skerry.s3.auth.Signature;
+import io.skerry.s3.wire.Exchange;
+import io.skerry.s3.wire.HeaderRules;
+import io.skerry.s3.wire.Operation;
+import io.skerry.s3.wire.S3Request;
+import java.io.IOException;
+import java.time.Instant;
+
+/// Authenticates requests and runs their operations. Thread-safe.
+public final class Operations {
+  private final KeyCache keys;
+  private final Buckets buckets;
+  private final CrossOriginAccess crossOrigin;
+  private final Documents documents = new Documents();
+
+  public Operations(KeyCache keys, Buckets buckets) {
+    this.keys = keys;
+    this.buckets = buckets;
+    crossOrigin = new CrossOriginAccess(buckets);
+  }
+
+  /// Sends the response to a successful request, and throws for any other.
+  public void run(Operation operation, S3Request request, Exchange exchange) throws IOException {
+    if (operation == Operation.PREFLIGHT) {
+      crossOrigin.preflight(request, exchange);
+      return;
+    }
+    crossOrigin.addHeaders(request, exchange);
+    FormUpload form = operation == Operation.POST_OBJECT ? new FormUpload(request, exchange) : null;
+    Signature signature = form == null ? Signature.of(request, Instant.now()) : form.signature();
+    try (Caller caller = keys.authenticate(signature)) {
+      HeaderRules.check(operation, request);
+      Call call = new Call(request, exchange, caller, buckets);
+      try {
+        if (form == null) {
+          dispatch(operation, call);
+        } else {
+          form.store(call);
+        }
+      } catch (SkerryException e) {
+        if (e.errorCode() == ErrorCode.UNAUTHENTICATED) {
+          caller.forget();
+        }
+        throw e;
+      }
+    }
+  }
+
+  private void dispatch(Operation operation, Call call) throws IOException {
+    switch (operation) {
+      case LIST_BUCKETS -> BucketOperations.list(call);
+      case CREATE_BUCKET ->
+          BucketOperations.create(call, documents.optional(call, "CreateBucketConfiguration"));
+      case HEAD_BUCKET -> BucketOperations.head(call);
+      case DELETE_BUCKET -> BucketOperations.delete(call);
+      case GET_BUCKET_LOCATION -> BucketOperations.location(call);
+      case GET_BUCKET_CORS -> BucketSettings.getCors(call);
+      case PUT_BUCKET_CORS -> BucketSettings.putCors(call, documents.read(call, CorsRules.ROOT));
+      case DELETE_BUCKET_CORS -> BucketSettings.deleteCors(call);
+      case GET_BUCKET_TAGGING -> BucketSettings.getTags(call);
+      case PUT_BUCKET_TAGGING -> BucketSettings.putTags(call, documents.read(call, Tags.ROOT));
+      case DELETE_BUCKET_TAGGING -> BucketSettings.deleteTags(call);
+      case GET_BUCKET_VERSIONING -> BucketSettings.getVersioning(call);
+      case PUT_BUCKET_VERSIONING ->
+          BucketSettings.putVersioning(call, documents.read(call, "VersioningConfiguration"));
+      case GET_BUCKET_ACL, GET_OBJECT_ACL -> Acls.get(call);
+      case PUT_BUCKET_ACL, PUT_OBJECT_ACL -> Acls.put(call, documents.optional(call, Acls.ROOT));
+      case LIST_OBJECTS -> new Listing(call).objects();
+      case LIST_OBJECTS_V2 -> new Listing(call).objectsV2();
+      case LIST_OBJECT_VERSIONS -> new Listing(call).versions();
+      case LIST_MULTIPART_UPLOADS -> new Listing(call).uploads();
+      case GET_OBJECT -> Download.get(call);
+      case HEAD_OBJECT -> Download.head(call);
+      case GET_OBJECT_ATTRIBUTES -> ObjectProperties.attributes(call);
+      case GET_OBJECT_TAGGING -> ObjectProperties.getTags(call);
+      case PUT_OBJECT_TAGGING -> ObjectProperties.putTags(call, documents.read(call, Tags.ROOT));
+      case DELETE_OBJECT_TAGGING -> ObjectProperties.deleteTags(call);
+      case PUT_OBJECT -> ObjectWrites.put(call);
+      case DELETE_OBJECT -> Deletions.one(call);
+      case DELETE_OBJECTS -> Deletions.batch(call, documents.read(call, "Delete"));
+      case COPY_OBJECT -> new Copy(call).toObject();
+      case UPLOAD_PART_COPY -> new Copy(call).toPart();
+      case CREATE_MULTIPART_UPLOAD -> MultipartUploads.create(call);
+      case UPLOAD_PART -> MultipartUploads.uploadPart(call);
+      case LIST_PARTS -> MultipartUploads.listParts(call);
+      case ABORT_MULTIPART_UPLOAD -> MultipartUploads.abort(call);
+      case COMPLETE_MULTIPART_UPLOAD ->
+          new Completion(call, documents.read(call, Completion.ROOT)).run();
+      case PREFLIGHT, POST_OBJECT -> throw new IllegalArgumentException(operation.label());
+    }
+  }
+}

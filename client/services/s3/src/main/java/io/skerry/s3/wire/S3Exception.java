@@ -1,0 +1,38 @@
+package io.skerry.s3.wire;
+
+import java.io.IOException;
+
+/// An error response. It has no stack trace, because errors such as NoSuchKey are routine.
+public final class S3Exception extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  private final S3Error error;
+  private final String reason;
+
+  S3Exception(S3Error error, String reason) {
+    super(reason);
+    this.error = error;
+    this.reason = reason;
+  }
+
+  public S3Error error() {
+    return error;
+  }
+
+  public String reason() {
+    return reason;
+  }
+
+  /// Returns the body of the response.
+  public XmlWriter toXml(String requestId) {
+    return XmlWriter.withoutNamespace("Error")
+        .add("Code", error.code())
+        .add("Message", reason)
+        .add("RequestId", requestId);
+  }
+
+  @Override
+  public synchronized Throwable fillInStackTrace() {
+    return this;
+  }
+}

@@ -1,0 +1,8 @@
+package io.skerry.s3.wire;
+
+import java.io.IOException;
+
+/// A blocking step of a request.
+public interface Work<T> {
+  T run() throws IOException;
+}
