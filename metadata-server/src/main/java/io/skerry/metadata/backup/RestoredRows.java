@@ -2,6 +2,7 @@ package io.skerry.metadata.backup;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
@@ -17,6 +18,7 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -77,7 +79,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
               .map(RestoredRows::withoutRetainedReplicas);
       case MIRROR -> Optional.of(((Mirror) row).restored(GAP));
       // Tokens may have been used or revoked after the backup.
-      case TOKEN, ACCESS_TOKEN -> Optional.empty();
+      case TOKEN -> Optional.empty();
+      case CREDENTIAL -> Optional.of(row).filter(RestoredRows::isLongLived);
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
       case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> Optional.empty();
@@ -94,7 +97,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
           Optional.of(row);
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
       case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
-      case REVOKED_TOKEN, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
+      case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
     };
   }
 
@@ -105,6 +108,11 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
         identity.formatLevel(),
         identity.dataGroups(),
         ClusterIdentity.OrphanPolicy.RETAIN);
+  }
+
+  /// Like users, devices and S3 keys return as they were. Access tokens are easy to replace.
+  private static boolean isLongLived(Row credential) {
+    return ((Credential) credential).kind() != CredentialKind.TOKEN;
   }
 
   private static Inode withShiftedVersion(Inode inode) {

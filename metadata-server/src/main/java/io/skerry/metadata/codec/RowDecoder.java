@@ -33,7 +33,6 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.model.session.Session;
-import io.skerry.proto.stored.AccessTokenRow;
 import io.skerry.proto.stored.AclEntryRow;
 import io.skerry.proto.stored.AclRow;
 import io.skerry.proto.stored.ActiveMasterKeyRow;
@@ -44,6 +43,7 @@ import io.skerry.proto.stored.ChunkRow;
 import io.skerry.proto.stored.ClusterRow;
 import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.CounterRow;
+import io.skerry.proto.stored.CredentialRow;
 import io.skerry.proto.stored.DeletedAccountRow;
 import io.skerry.proto.stored.DeletedDentryRow;
 import io.skerry.proto.stored.DeletedDirectoryRow;
@@ -93,7 +93,7 @@ import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.stored.RetiredKeyRow;
-import io.skerry.proto.stored.RevokedTokenRow;
+import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
 import io.skerry.proto.stored.SnapshotRow;
@@ -176,8 +176,8 @@ final class RowDecoder {
           WriteDelegationRows.delegations(WriteDelegationsRow.parseFrom(body));
       case USED_INODES -> WriteDelegationRows.usedInodes(UsedInodesRow.parseFrom(body));
       case LOCK_FENCE -> LockRows.fence(LockFenceRow.parseFrom(body));
-      case ACCESS_TOKEN -> TokenRows.token(AccessTokenRow.parseFrom(body));
-      case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));
+      case CREDENTIAL -> credential(CredentialRow.parseFrom(body));
+      case REVOKED_CREDENTIAL -> TokenRows.revoked(RevokedCredentialRow.parseFrom(body));
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
       case FEED_TIMELINE -> FeedRows.timeline(FeedTimelineRow.parseFrom(body));
       case FEED -> FeedRows.batch(FeedBatchRow.parseFrom(body));
@@ -434,7 +434,12 @@ final class RowDecoder {
         r.getUsedBy().isEmpty()
             ? Optional.empty()
             : Optional.of(new Token.Use(r.getUsedBy().toByteArray(), r.getUsedAtMillis())),
-        r.getMacVersion());
+        r.getMacVersion(),
+        TokenRows.terms(r.getTerms()));
+  }
+
+  private static Row credential(CredentialRow r) {
+    return TokenRows.credential(r, role(r.getRole()));
   }
 
   private static Row secret(SecretRow r) {

@@ -5,11 +5,11 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.IssuedCredential;
-import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.backup.Backup;
@@ -108,7 +108,7 @@ final class RowEncoder {
 
   static MessageLite message(Row row) {
     return switch (row.key().table()) {
-      case ACCESS_TOKEN -> TokenRows.message((AccessToken) row);
+      case CREDENTIAL -> TokenRows.message((Credential) row);
       case ACL -> acl((Acl) row);
       case ALLOCATION -> allocation((Allocation) row);
       case BACKUP -> BackupRows.message((Backup) row);
@@ -161,7 +161,7 @@ final class RowEncoder {
       case OUTCOME -> outcome((OutcomeRecord) row);
       case PEER -> peer((Peer) row);
       case PLACEMENT_GROUP -> placementGroup((PlacementGroup) row);
-      case REVOKED_TOKEN -> TokenRows.message((RevokedToken) row);
+      case REVOKED_CREDENTIAL -> TokenRows.message((RevokedCredential) row);
       case SECRET -> secret((Secret) row);
       case SESSION -> session((Session) row);
       case SWEEP -> sweep((Sweep) row);

@@ -3,18 +3,23 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
-import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.cluster.Token;
-import io.skerry.proto.stored.AccessTokenRow;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.proto.stored.CredentialRow;
+import io.skerry.proto.stored.CredentialTermsRow;
 import io.skerry.proto.stored.IssuedCredentialRow;
-import io.skerry.proto.stored.RevokedTokenRow;
+import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.TokenRow;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.util.HexFormat;
 
-/// Converts token rows to and from protobuf.
+/// Converts the rows of join tokens and credentials to and from protobuf.
 final class TokenRows {
   private TokenRows() {}
 
@@ -25,6 +30,7 @@ final class TokenRows {
             .setRole(r.role().number())
             .setName(r.name())
             .setMacVersion(r.macVersion())
+            .setTerms(message(r.terms()))
             .setSite(r.location().site())
             .setRack(r.location().rack())
             .setExpiresAtMillis(r.expiresAtMillis());
@@ -34,16 +40,39 @@ final class TokenRows {
     return row.build();
   }
 
-  static MessageLite message(AccessToken r) {
-    return AccessTokenRow.newBuilder()
-        .setUid(r.uid())
-        .setHash(ByteString.copyFrom(HexFormat.of().parseHex(r.hash())))
-        .setCreatedAtMillis(r.createdAtMillis())
-        .setExpiresAtMillis(r.expiresAtMillis())
+  private static CredentialTermsRow message(CredentialTerms r) {
+    return CredentialTermsRow.newBuilder()
         .setNote(r.note())
-        .setMacVersion(r.macVersion())
         .setReadOnly(r.scope().readOnly())
         .setNamespace(r.scope().namespace())
+        .setDirectory(r.scope().directory())
+        .setCreatedBy(r.createdBy())
+        .build();
+  }
+
+  static MessageLite message(Credential r) {
+    CredentialRow.Builder row =
+        switch (r.detail()) {
+          case Credential.AccessToken token ->
+              CredentialRow.newBuilder()
+                  .setSecret(ByteString.copyFrom(HexFormat.of().parseHex(token.hash())))
+                  .setKeyVersion(token.macVersion());
+          case Credential.Device device ->
+              CredentialRow.newBuilder()
+                  .setEndpoint(device.endpoint())
+                  .setRegisteredAtMillis(device.registeredAtMillis());
+          case Credential.S3Key key ->
+              CredentialRow.newBuilder()
+                  .setSecret(ByteString.copyFrom(key.secret().bytes()))
+                  .setKeyVersion(key.secret().version());
+        };
+    return row.setKind(r.kind().number())
+        .setId(r.id())
+        .setRole(r.role().number())
+        .setName(r.name())
+        .setCreatedAtMillis(r.createdAtMillis())
+        .setExpiresAtMillis(r.expiresAtMillis())
+        .setTerms(message(r.terms()))
         .build();
   }
 
@@ -57,23 +86,40 @@ final class TokenRows {
         .build();
   }
 
-  static MessageLite message(RevokedToken r) {
-    return RevokedTokenRow.newBuilder().setAtMillis(r.atMillis()).setId(r.id()).build();
+  static MessageLite message(RevokedCredential r) {
+    return RevokedCredentialRow.newBuilder()
+        .setAtMillis(r.atMillis())
+        .setId(r.id())
+        .setUntilMillis(r.untilMillis())
+        .build();
   }
 
-  static Row token(AccessTokenRow r) {
-    return new AccessToken(
-        r.getUid(),
-        HexFormat.of().formatHex(r.getHash().toByteArray()),
+  static CredentialTerms terms(CredentialTermsRow r) {
+    TokenScope scope = new TokenScope(r.getReadOnly(), r.getNamespace(), r.getDirectory());
+    return new CredentialTerms(r.getNote(), scope, r.getCreatedBy());
+  }
+
+  static Row credential(CredentialRow r, Role role) {
+    byte[] secret = r.getSecret().toByteArray();
+    Credential.Detail detail =
+        switch (CredentialKind.ofNumber(r.getKind())) {
+          case TOKEN ->
+              new Credential.AccessToken(HexFormat.of().formatHex(secret), r.getKeyVersion());
+          case DEVICE -> new Credential.Device(r.getEndpoint(), r.getRegisteredAtMillis());
+          case S3_KEY -> new Credential.S3Key(new WrappedKey(r.getKeyVersion(), secret));
+        };
+    return new Credential(
+        r.getId(),
+        role,
+        r.getName(),
         r.getCreatedAtMillis(),
         r.getExpiresAtMillis(),
-        r.getNote(),
-        new TokenScope(r.getReadOnly(), r.getNamespace()),
-        r.getMacVersion());
+        terms(r.getTerms()),
+        detail);
   }
 
-  static Row revoked(RevokedTokenRow r) {
-    return new RevokedToken(r.getAtMillis(), r.getId());
+  static Row revoked(RevokedCredentialRow r) {
+    return new RevokedCredential(r.getAtMillis(), r.getId(), r.getUntilMillis());
   }
 
   static Row issued(IssuedCredentialRow r) {

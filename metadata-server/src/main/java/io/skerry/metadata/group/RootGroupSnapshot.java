@@ -4,8 +4,9 @@ import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
-import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.backup.Backup;
@@ -28,6 +29,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.security.CaCertificates;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
@@ -48,12 +50,17 @@ import java.util.TreeMap;
 /// Immutable, indexed snapshot of the root group at one log index: users, namespaces, nodes and
 /// placement groups. The root group is small enough to be held in memory in full.
 public final class RootGroupSnapshot {
+  /// The uid and gid of gateways, which own no files.
+  private static final int NOBODY = 65_534;
+
   private final long index;
   private final Optional<ClusterIdentity> cluster;
   private final long mapVersion;
   private final Map<String, User> users = new TreeMap<>();
   private final Map<String, User> mirrorIdentities = new TreeMap<>();
   private final List<Token> mirrorTokens;
+  private final Map<String, Credential> credentials = new HashMap<>();
+  private final List<Credential> gateways;
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
@@ -65,7 +72,7 @@ public final class RootGroupSnapshot {
   private final Map<String, Namespace> namespaces = new TreeMap<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final Map<Integer, PlacementGroup> placementGroups = new TreeMap<>();
-  private final List<RevokedToken> revokedTokens;
+  private final List<RevokedCredential> revokedCredentials;
   private final List<Secret> macSecrets;
   private final MacRotation macRotation;
   private final List<Peer> peers;
@@ -80,7 +87,7 @@ public final class RootGroupSnapshot {
   private final Optional<Secret> caCertificate;
   private final long caRetirementMillis;
   private final Map<String, Node> nodesByName = new HashMap<>();
-  private final Set<String> revokedTokenIds = new HashSet<>();
+  private final Set<String> revokedCredentialIds = new HashSet<>();
 
   /// Parsed on first use; every heartbeat needs it.
   private volatile Optional<TrustBundle> trust = Optional.empty();
@@ -93,6 +100,7 @@ public final class RootGroupSnapshot {
     accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
     loadRevocations(state, accounts);
+    gateways = loadCredentials(state);
     all(state, DeletedNamespace.all()).forEach(row -> deletedNamespaces.put(row.id(), row));
     for (UserGroup group : all(state, UserGroup.all())) {
       groups.put(group.name(), group);
@@ -111,8 +119,8 @@ public final class RootGroupSnapshot {
     all(state, MetadataGroup.all()).forEach(row -> metadataGroups.put(row.number(), row));
     backups = List.copyOf(all(state, Backup.all()));
     all(state, ExternalStore.all()).forEach(row -> stores.put(row.id(), row));
-    revokedTokens = List.copyOf(all(state, RevokedToken.all()));
-    revokedTokens.forEach(token -> revokedTokenIds.add(token.id()));
+    revokedCredentials = List.copyOf(all(state, RevokedCredential.all()));
+    revokedCredentials.forEach(token -> revokedCredentialIds.add(token.id()));
     macRotation = MacSecrets.rotation(state);
     List<Secret> macs = all(state, Secret.of(Secret.Kind.MAC));
     macSecrets =
@@ -123,6 +131,14 @@ public final class RootGroupSnapshot {
     caKey = all(state, Secret.of(Secret.Kind.CA_KEY)).stream().findFirst();
     caCertificate = all(state, Secret.of(Secret.Kind.CA_CERTIFICATE)).stream().findFirst();
     caRetirementMillis = state.counter(Counter.Kind.CA_RETIREMENT, 0);
+  }
+
+  /// Indexes devices and S3 keys, and returns the devices of gateways.
+  private List<Credential> loadCredentials(StateReader state) {
+    List<Credential> devices = all(state, Credential.of(CredentialKind.DEVICE));
+    devices.forEach(row -> credentials.put(row.id(), row));
+    all(state, Credential.of(CredentialKind.S3_KEY)).forEach(row -> credentials.put(row.id(), row));
+    return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
 
   private void loadRevocations(StateReader state, List<User> accounts) {
@@ -190,9 +206,31 @@ public final class RootGroupSnapshot {
     return Optional.ofNullable(users.get(name));
   }
 
-  /// Looks up the user or mirror identity that a client's certificate names.
+  /// Looks up the user or mirror identity that a client's certificate names. A gateway has only a
+  /// device, and gets an account without privileges.
   public Optional<User> account(Role role, String name) {
-    return Optional.ofNullable((role == Role.MIRROR ? mirrorIdentities : users).get(name));
+    return role == Role.GATEWAY
+        ? Optional.of(new User(name, NOBODY, NOBODY, List.of()))
+        : Optional.ofNullable((role == Role.MIRROR ? mirrorIdentities : users).get(name));
+  }
+
+  /// Looks up a device or an S3 key. Access tokens are too numerous to be part of a snapshot.
+  public Optional<Credential> credential(CredentialKind kind, String id) {
+    return Optional.ofNullable(credentials.get(id)).filter(row -> row.kind() == kind);
+  }
+
+  /// Returns the devices that have the gateway role.
+  public List<Credential> gateways() {
+    return gateways;
+  }
+
+  /// Returns the URL that a gateway registered most recently, or an empty string.
+  public String gatewayEndpoint() {
+    return gateways.stream()
+        .map(row -> (Credential.Device) row.detail())
+        .max(Comparator.comparingLong(Credential.Device::registeredAtMillis))
+        .map(Credential.Device::endpoint)
+        .orElse("");
   }
 
   /// Includes revoked identities.
@@ -237,13 +275,13 @@ public final class RootGroupSnapshot {
     return List.copyOf(deletedNamespaces.values());
   }
 
-  /// Returns the access tokens revoked within the last certificate lifetime, oldest first.
-  public List<RevokedToken> revokedTokens() {
-    return revokedTokens;
+  /// Returns the revoked credentials whose certificates may not have expired.
+  public List<RevokedCredential> revokedCredentials() {
+    return revokedCredentials;
   }
 
-  public boolean isTokenRevoked(String id) {
-    return revokedTokenIds.contains(id);
+  public boolean isCredentialRevoked(String id) {
+    return revokedCredentialIds.contains(id);
   }
 
   /// Returns the user name, or the numeric uid if it is unknown.

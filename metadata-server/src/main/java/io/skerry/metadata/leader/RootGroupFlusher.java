@@ -28,7 +28,7 @@ final class RootGroupFlusher {
             rows.namespaces().stream().map(it -> it.name()).toList(),
             rows.caCertificate(),
             rows.revokedUsers(),
-            rows.revokedTokens());
+            rows.revokedCredentials());
     if (!current.equals(flushed)) {
       root.flush();
       flushed = current;

@@ -1,8 +1,9 @@
 package io.skerry.metadata.security;
 
-import io.skerry.proto.types.TokenScope;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.PresentedCredential;
 import io.skerry.transport.security.Revocations;
 import io.skerry.transport.security.ServerNames;
 import io.skerry.transport.security.TrustBundle;
@@ -56,7 +57,7 @@ public final class CertificateAuthority {
   static final Duration SERVER_VALIDITY = Duration.ofDays(365);
 
   /// Shorter than for servers, because users change more often.
-  public static final Duration USER_VALIDITY = Duration.ofDays(90);
+  public static final Duration USER_VALIDITY = Credential.Device.CERTIFICATE_TTL;
 
   /// The CA uses RSA because short-lived clients verify certificates before the JIT has warmed up.
   /// An RSA signature then takes a few milliseconds, and P-256 several hundred (ADR 0023).
@@ -88,30 +89,35 @@ public final class CertificateAuthority {
     this.certificates = certificates;
   }
 
-  /// The serial number and issue time of one certificate.
+  /// The serial number, validity and credential of one certificate.
   ///
-  /// @param tokenGrant present if the certificate is issued in exchange for an access token
-  public record Issuance(BigInteger serial, Instant issuedAt, Optional<TokenGrant> tokenGrant) {
+  /// @param until empty for the default of the role
+  public record Issuance(
+      BigInteger serial,
+      Instant issuedAt,
+      Optional<Instant> until,
+      Optional<PresentedCredential> credential) {
     /// @param digest at least 16 pseudorandom bytes, from which the serial number is derived
-    public Issuance(byte[] digest, Instant issuedAt) {
+    public Issuance(byte[] digest, Instant issuedAt, Optional<PresentedCredential> device) {
       this(
           new BigInteger(1, Arrays.copyOf(digest, 16)).clearBit(127).add(BigInteger.ONE),
           issuedAt,
-          Optional.empty());
+          Optional.empty(),
+          device);
     }
 
-    /// Creates the parameters of a certificate issued in exchange for an access token.
-    public static Issuance forToken(Instant issuedAt, TokenGrant tokenGrant) {
-      return new Issuance(CertificateAuthority.serial(), issuedAt, Optional.of(tokenGrant));
+    /// Creates the parameters of a renewable certificate, with a random serial number.
+    public static Issuance renewable(Instant issuedAt, Optional<PresentedCredential> device) {
+      return new Issuance(CertificateAuthority.serial(), issuedAt, Optional.empty(), device);
     }
 
-    Instant until(Duration defaultValidity) {
-      return tokenGrant.map(TokenGrant::until).orElse(issuedAt.plus(defaultValidity));
+    /// Creates the parameters of a certificate for an access token or an S3 key.
+    public static Issuance shortLived(
+        Instant issuedAt, Instant until, PresentedCredential credential) {
+      return new Issuance(
+          CertificateAuthority.serial(), issuedAt, Optional.of(until), Optional.of(credential));
     }
   }
-
-  /// The ID and scope of an access token, and the expiry of the certificate issued for it.
-  public record TokenGrant(String token, TokenScope scope, Instant until) {}
 
   /// Creates a self-signed RSA CA.
   public static CertificateAuthority create(String cluster, Instant now)
@@ -214,7 +220,7 @@ public final class CertificateAuthority {
   public X509Certificate issue(
       PeerIdentity identity, PublicKey subjectKey, List<String> hosts, Instant now)
       throws GeneralSecurityException {
-    return issue(identity, subjectKey, hosts, new Issuance(serial(), now, Optional.empty()));
+    return issue(identity, subjectKey, hosts, Issuance.renewable(now, Optional.empty()));
   }
 
   /// Issues a certificate with the given serial number and issue time.
@@ -225,12 +231,13 @@ public final class CertificateAuthority {
       PeerIdentity identity, PublicKey subjectKey, List<String> hosts, Issuance issuance)
       throws GeneralSecurityException {
     boolean server = identity.role().isServer();
+    Duration validity = server ? SERVER_VALIDITY : USER_VALIDITY;
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             certificate,
             issuance.serial(),
             Date.from(issuance.issuedAt().minus(Revocations.BACKDATING)),
-            Date.from(issuance.until(server ? SERVER_VALIDITY : USER_VALIDITY)),
+            Date.from(issuance.until().orElse(issuance.issuedAt().plus(validity))),
             new X500Principal(encoded(name(identity.name() + ' ' + identity.role().label()))),
             subjectKey);
     try {
@@ -303,8 +310,8 @@ public final class CertificateAuthority {
     List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.uniformResourceIdentifier, identity.uri()));
     issuance
-        .tokenGrant()
-        .map(tokenGrant -> identity.tokenUri(tokenGrant.token(), tokenGrant.scope()))
+        .credential()
+        .map(identity::uri)
         .ifPresent(uri -> names.add(new GeneralName(GeneralName.uniformResourceIdentifier, uri)));
     if (identity.role().isServer()) {
       names.add(new GeneralName(GeneralName.dNSName, ServerNames.ofRole(identity.role())));

@@ -32,6 +32,12 @@ public final class KeyRing {
 
   private static final int SUCCESSION_PROOF_BYTES = 16;
 
+  /// As long as the secrets of AWS, but without characters that shells or URLs need escaped.
+  private static final int S3_SECRET_LENGTH = 40;
+
+  private static final String S3_ALPHABET =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+
   private final KeyStore masterKeys;
   private final SecureRandom random = new SecureRandom();
   private final Map<Integer, byte[]> macSecrets = new ConcurrentHashMap<>();
@@ -179,6 +185,23 @@ public final class KeyRing {
   /// @param version the version of the active master key
   public WrappedKey newNamespaceKey(List<Secret> macs, int version) {
     return new WrappedKey(version, activeMasterKey(macs).wrap(KeyWrap.newKey(random)));
+  }
+
+  /// Generates the secret of an S3 key, wrapped by the active master key.
+  ///
+  /// @param macs the root group's MAC secrets
+  /// @param version the version of the active master key
+  public WrappedKey newS3Secret(List<Secret> macs, int version) {
+    byte[] secret = new byte[S3_SECRET_LENGTH];
+    for (int i = 0; i < secret.length; i++) {
+      secret[i] = (byte) S3_ALPHABET.charAt(random.nextInt(S3_ALPHABET.length()));
+    }
+    return new WrappedKey(version, activeMasterKey(macs).wrap(secret));
+  }
+
+  /// Returns the secret of an S3 key. May block on a key service.
+  public String s3Secret(WrappedKey secret) {
+    return new String(unwrap(secret.bytes()), StandardCharsets.US_ASCII);
   }
 
   /// Generates a file key, wrapped by the namespace's current key.

@@ -25,8 +25,7 @@ final class AdminCertificateTracker implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     PeerCertificate certificate = PeerCertificate.CURRENT.get();
-    if (certificate.token().isEmpty()
-        && certificate.identity().filter(it -> it.role() == Role.ADMIN).isPresent()) {
+    if (certificate.identity().filter(it -> it.role() == Role.ADMIN).isPresent()) {
       latestExpirySeconds.accumulate(certificate.notAfter().getEpochSecond());
     }
     return next.startCall(call, headers);

@@ -2,6 +2,7 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.Secret.Kind;
 import io.skerry.metadata.security.BootstrapMaterial;
@@ -13,8 +14,11 @@ import io.skerry.metadata.security.MasterKey;
 import io.skerry.metadata.security.SecretFiles;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +68,9 @@ final class ClusterInit {
         dirs.writeServer(server, configs.get(i), ca);
       }
       PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
-      dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of());
+      String id = Credential.initialDeviceId(incarnation);
+      var device = new PresentedCredential(CredentialKind.DEVICE, id, TokenScope.FULL);
+      dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of(), Optional.of(device));
       return new Result(cluster, incarnation);
     } catch (KeyServiceException e) {
       throw new StartRefusedException(

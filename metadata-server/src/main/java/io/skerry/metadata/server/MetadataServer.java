@@ -81,8 +81,9 @@ import io.skerry.metadata.rpc.fs.ShareHandlers;
 import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.fs.VersionHandlers;
-import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
+import io.skerry.metadata.rpc.identity.CredentialHandlers;
 import io.skerry.metadata.rpc.identity.EnrollmentCalls;
+import io.skerry.metadata.rpc.identity.GatewayHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
 import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
@@ -334,7 +335,8 @@ public final class MetadataServer implements AutoCloseable {
         shared.inline().bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
-        new AccessTokenHandlers(shared, clusterView.servers()).bindService(),
+        new CredentialHandlers(shared, clusterView.servers()).bindService(),
+        new GatewayHandlers(shared, clusterView.servers()).bindService(),
         new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared, backups.toStores())).bindService(),

@@ -14,6 +14,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.PresentedCredential;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -144,8 +145,20 @@ final class ServerDirectories {
 
   void writeIdentity(Path dir, PeerIdentity identity, CertificateAuthority ca, List<String> hosts)
       throws IOException, GeneralSecurityException {
+    writeIdentity(dir, identity, ca, hosts, Optional.empty());
+  }
+
+  /// @param device present if the cluster has or will have a row for it
+  void writeIdentity(
+      Path dir,
+      PeerIdentity identity,
+      CertificateAuthority ca,
+      List<String> hosts,
+      Optional<PresentedCredential> device)
+      throws IOException, GeneralSecurityException {
     KeyPair pair = CertificateAuthority.newKeyPair();
-    X509Certificate certificate = ca.issue(identity, pair.getPublic(), hosts, clock.instant());
+    var issuance = CertificateAuthority.Issuance.renewable(clock.instant(), device);
+    X509Certificate certificate = ca.issue(identity, pair.getPublic(), hosts, issuance);
     SecretFiles.create(
         dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
     Files.writeString(dir.resolve("certificate.pem"), ca.chain(certificate));

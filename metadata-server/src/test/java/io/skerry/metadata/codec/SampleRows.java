@@ -2,11 +2,12 @@ package io.skerry.metadata.codec;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.IssuedCredential;
-import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.backup.Backup;
@@ -491,9 +492,32 @@ public final class SampleRows {
               5,
               Optional.of(new Token.Use(new byte[] {1, 2}, 4)),
               2),
-          new AccessToken(
-              1000, "00ff".repeat(16), 1, 1_700_000_000_000L, "nightly job", TokenScope.FULL, 2),
-          new RevokedToken(1_700_000_000_000L, "00ff00ff00ff00ff"),
+          new Credential(
+              "00ff00ff00ff00ff",
+              Role.USER,
+              "alice",
+              1,
+              1_700_000_000_000L,
+              new CredentialTerms(
+                  "nightly job", new TokenScope(true, "home", 17), "0123456789abcdef"),
+              new Credential.AccessToken("00ff".repeat(16), 2)),
+          new Credential(
+              "0123456789abcdef",
+              Role.GATEWAY,
+              "s3",
+              1,
+              Credential.NEVER,
+              CredentialTerms.NONE,
+              new Credential.Device("https://s3.example", 5)),
+          new Credential(
+              Credential.accessKeyId(-2),
+              Role.USER,
+              "alice",
+              1,
+              Credential.NEVER,
+              CredentialTerms.NONE,
+              new Credential.S3Key(new WrappedKey(2, new byte[] {7, 8}))),
+          new RevokedCredential(1_700_000_000_000L, "00ff00ff00ff00ff", 1_700_004_200_000L),
           new Secret(Secret.Kind.MAC, 1, new byte[] {9, 9}),
           new ExtendedAttribute(3, new InodeId(17), "user.ä", new byte[] {0, -1}),
           new Acl(

@@ -18,15 +18,16 @@ import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.security.CertificateAuthority;
-import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.rpc.CredentialServiceGrpc;
 import io.skerry.proto.rpc.EmptyTrashRequest;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
@@ -93,7 +94,8 @@ final class RandomCallsTest {
           LockServiceGrpc.getServiceDescriptor(),
           FeedServiceGrpc.getServiceDescriptor(),
           ClusterServiceGrpc.getServiceDescriptor(),
-          AccessTokenServiceGrpc.getServiceDescriptor(),
+          CredentialServiceGrpc.getServiceDescriptor(),
+          GatewayServiceGrpc.getServiceDescriptor(),
           MirrorServiceGrpc.getServiceDescriptor(),
           SyncJobServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),
@@ -309,7 +311,7 @@ final class RandomCallsTest {
       var schema =
           ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
       boolean isRootCall =
-          schema.getService().getName().matches("(Cluster|AccessToken|Key|Backup)Service");
+          schema.getService().getName().matches("(Cluster|Credential|Key|Backup)Service");
       boolean isWorkerCall = schema.getService().getName().equals("TaskService");
       long sessionId = isRootCall ? rootSession : isWorkerCall ? workerSession : session;
       Message request = messages.generate(schema.getInputType(), id(sessionId));

@@ -10,11 +10,12 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
@@ -75,7 +76,7 @@ class P5AccessTokenTest {
         assertEquals(Optional.of(Role.USER), client.cluster().whoAmI().role());
         Contents.write(client.files(), "/demo/by-token", Contents.of(2, LENGTH));
         try (FileReader reader = client.files().open("/demo/by-token")) {
-          Instant beforeExpiry = created.status().expires().minusSeconds(2);
+          Instant beforeExpiry = created.status().expires().orElseThrow().minusSeconds(2);
           AtomicInteger offset = new AtomicInteger();
           await()
               .atMost(SHORT_TTL)
@@ -101,7 +102,7 @@ class P5AccessTokenTest {
   }
 
   @Test
-  void revocationAffectsOnlyTheRevokedToken(LocalCluster cluster) throws Exception {
+  void revocationAffectsOnlyTheRevokedCredential(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/for-tokens", Contents.of(3, LENGTH));
       NewAccessToken stolen = token(alice, TTL);
@@ -112,7 +113,7 @@ class P5AccessTokenTest {
         assertEquals(1, reader.read(0, new byte[1], 0, 1));
         assertTrue(ids(alice).containsAll(List.of(stolen.status().id(), valid.status().id())));
 
-        alice.cluster().revokeAccessToken("", stolen.status().id());
+        alice.cluster().credentials().revoke(CredentialKind.TOKEN, stolen.status().id());
         awaitRefused(() -> thief.files().stat("/demo/for-tokens"));
         awaitRefused(() -> reader.read(LENGTH - 10, new byte[1], 0, 1));
         assertRefused(ErrorCode.TOKEN_REFUSED, () -> connect(stolen.text()));
@@ -120,14 +121,16 @@ class P5AccessTokenTest {
         assertEquals(LENGTH, client.files().stat("/demo/for-tokens").size());
         assertTrue(ids(alice).contains(valid.status().id()));
         assertTrue(!ids(alice).contains(stolen.status().id()));
-        client.cluster().revokeAccessToken("", valid.status().id());
+        client.cluster().credentials().revoke(CredentialKind.TOKEN, valid.status().id());
         awaitRefused(() -> client.files().stat("/demo/for-tokens"));
       }
     }
   }
 
   private static List<String> ids(Skerry owner) throws SkerryException {
-    return owner.cluster().accessTokens("").stream().map(AccessTokenStatus::id).toList();
+    return owner.cluster().credentials().list(CredentialKind.TOKEN, "").stream()
+        .map(CredentialStatus::id)
+        .toList();
   }
 
   @Test
@@ -173,7 +176,9 @@ class P5AccessTokenTest {
       assertEquals("alice", created.status().user());
       assertRefused(
           ErrorCode.ROLE_REFUSED, () -> bob.cluster().createAccessToken("alice", "", TTL));
-      assertRefused(ErrorCode.ROLE_REFUSED, () -> bob.cluster().accessTokens("alice"));
+      assertRefused(
+          ErrorCode.ROLE_REFUSED,
+          () -> bob.cluster().credentials().list(CredentialKind.TOKEN, "alice"));
       NewAccessToken other = token(alice, TTL);
       try (Skerry client = connect(created.text())) {
         assertRefused(ErrorCode.ROLE_REFUSED, () -> token(client, TTL));
@@ -184,7 +189,7 @@ class P5AccessTokenTest {
         assertRefused(
             ErrorCode.ROLE_REFUSED,
             () -> {
-              client.cluster().revokeAccessToken("", other.status().id());
+              client.cluster().credentials().revoke(CredentialKind.TOKEN, other.status().id());
               return "revoked";
             });
         assertEquals(List.of(created.status().id()), ids(client));

@@ -6,6 +6,7 @@ import io.skerry.cli.admin.HealthCommand;
 import io.skerry.cli.admin.JobCommand;
 import io.skerry.cli.admin.UpgradeCommand;
 import io.skerry.cli.admin.backup.BackupCommand;
+import io.skerry.cli.admin.credential.DeviceCommand;
 import io.skerry.cli.admin.key.KeyCommand;
 import io.skerry.cli.admin.namespace.NamespaceCommand;
 import io.skerry.cli.admin.node.NodeCommand;
@@ -133,6 +134,7 @@ final class CommandTable {
                   new Entry("namespace", NamespaceCommand::new),
                   new Entry("user", UserCommand::new),
                   new Entry("group", GroupCommand::new),
+                  new Entry("device", DeviceCommand::new),
                   new Entry("token", TokenCommand::new),
                   new Entry("s3", S3Command::new),
                   new Entry("key", KeyCommand::new))),

@@ -4,6 +4,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public final class SkerryTokenRenewer extends TokenRenewer {
       return;
     }
     try (Skerry skerry = Skerry.connect(ClientConfig.ofToken(login))) {
-      skerry.cluster().revokeAccessToken("", login.id());
+      var unused = skerry.cluster().credentials().revoke(CredentialKind.TOKEN, login.id());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.AclEntry;
-import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.UserGroup;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.JoinToken;
 import java.nio.ByteBuffer;
@@ -74,8 +76,18 @@ class JsonTest {
 
   @Test
   void refusesSecretsAndBinaryValuesAtAnyDepth() {
-    AccessTokenStatus status =
-        new AccessTokenStatus("id", "alice", "", Instant.EPOCH, Instant.EPOCH, TokenScope.FULL);
+    CredentialStatus status =
+        new CredentialStatus(
+            CredentialKind.TOKEN,
+            "id",
+            "alice",
+            Role.USER,
+            "",
+            Instant.EPOCH,
+            Optional.of(Instant.EPOCH),
+            TokenScope.FULL,
+            "",
+            false);
     for (Object secret :
         List.of(
             new NewAccessToken("hunter2", status),

@@ -2,6 +2,8 @@ package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
@@ -12,6 +14,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,9 +47,22 @@ public record Bootstrap(
     secrets.forEach(state::put);
     state.put(new User(admin, 0, 0, List.of()));
     state.put(new UserGroup(admin, 0));
+    state.put(initialDevice());
     state.put(new Counter(Counter.Kind.UID, 0, LAST_SYSTEM_ID));
     state.put(new Counter(Counter.Kind.GID, 0, LAST_SYSTEM_ID));
     MapVersions.bump(state);
     return Outcome.done();
+  }
+
+  private Credential initialDevice() {
+    long createdAtSeconds = incarnation >>> Short.SIZE; // a timestamp and 16 random bits
+    return new Credential(
+        Credential.initialDeviceId(incarnation),
+        Role.ADMIN,
+        admin,
+        createdAtSeconds * 1_000,
+        Credential.NEVER,
+        CredentialTerms.NONE.withDefaultNote("created with the cluster"),
+        Credential.Device.UNREGISTERED);
   }
 }

@@ -1,10 +1,8 @@
 package io.skerry.metadata.command.deletion;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.identity.AccessTokens;
-import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.command.identity.CredentialRules;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.RetiredKey;
@@ -33,13 +31,13 @@ public record UnregisterNamespace(long nowMillis, DeletedNamespace deleted) impl
     state.scanAll(RetiredKey.of(row.id())).forEach(key -> state.delete(key.key()));
     MetadataGroups.resetIfUnused(state, row.group());
     ReplicatedGroups.closeUnused(state);
-    for (AccessToken token : state.scanAll(RowRange.<AccessToken>all(Table.ACCESS_TOKEN))) {
-      if (token.scope().namespace().equals(row.name())) {
-        AccessTokens.revoke(state, token, nowMillis);
+    for (Credential credential : state.scanAll(Credential.all())) {
+      if (credential.terms().scope().namespace().equals(row.name())) {
+        CredentialRules.revoke(state, credential, nowMillis);
       }
     }
     state.scanAll(Token.all()).stream()
-        .filter(it -> isOwnMirror(it.name()))
+        .filter(it -> isOwnMirror(it.name()) || it.terms().scope().namespace().equals(row.name()))
         .forEach(it -> state.delete(it.key()));
     state.scanAll(User.all()).stream()
         .filter(it -> isOwnMirror(it.name()) && it.revokedAtMillis() == 0)

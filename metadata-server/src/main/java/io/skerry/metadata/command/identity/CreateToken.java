@@ -11,6 +11,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
@@ -23,6 +24,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,9 +37,22 @@ public record CreateToken(
     String name,
     Node.Location location,
     long expiresAtMillis,
-    int macVersion)
+    int macVersion,
+    CredentialTerms terms)
     implements ClientCommand {
   private static final int HASH_BYTES = 32;
+
+  /// Creates a command for a token without terms.
+  public CreateToken(
+      Caller caller,
+      byte[] hash,
+      Role role,
+      String name,
+      Node.Location location,
+      long expiresAtMillis,
+      int macVersion) {
+    this(caller, hash, role, name, location, expiresAtMillis, macVersion, CredentialTerms.NONE);
+  }
 
   @Override
   public CommandProperties properties() {
@@ -60,11 +75,17 @@ public record CreateToken(
     if (role.isServer()) {
       requireNameUnusedByOtherRoles(state);
     }
-    if (!role.isServer() && role != Role.MIRROR && state.get(User.key(name)).isEmpty()) {
+    if (role.isUser() && state.get(User.key(name)).isEmpty()) {
       throw notFound("No such user: " + name);
     }
+    if (role != Role.USER && !terms.scope().equals(TokenScope.FULL)) {
+      throw invalid("Only a device with the user role can be limited to a path or to reading");
+    }
+    CredentialRules.requireValid(state, caller, terms);
     MacSecrets.requireNotRetired(state, macVersion);
-    state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion));
+    state.put(
+        new Token(
+            hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion, terms));
     return Outcome.done((long) macVersion);
   }
 

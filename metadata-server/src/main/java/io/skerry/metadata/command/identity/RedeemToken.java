@@ -2,6 +2,7 @@ package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
@@ -17,11 +18,18 @@ import java.util.Optional;
 /// was lost.
 ///
 /// @param applicant SHA-256 of the public key for the certificate
+/// @param hostName describes the new device, unless the token does
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
-public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) implements Command {
+public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis, String hostName)
+    implements Command {
   /// Number of rows after the redeemed token that are checked for expiry. Hashes are uniformly
   /// distributed, so every row is checked eventually.
   private static final int MAX_SWEPT = 100;
+
+  /// Creates a command for an applicant that gave no host name.
+  public RedeemToken(byte[] hash, byte[] applicant, long nowMillis) {
+    this(hash, applicant, nowMillis, "");
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -39,8 +47,22 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
     if (token.get().role() == Role.MIRROR && state.get(User.key(token.get().name())).isEmpty()) {
       state.put(new User(token.get().name(), 0, 0, List.of()));
     }
+    if (token.get().deviceKey().isPresent()) {
+      state.put(device(token.get()));
+    }
     deleteExpired(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
     return Outcome.done();
+  }
+
+  private Credential device(Token token) {
+    return new Credential(
+        token.deviceId(),
+        token.role(),
+        token.name(),
+        nowMillis,
+        Credential.NEVER,
+        token.terms().withDefaultNote(CredentialRules.isValidNote(hostName) ? hostName : ""),
+        Credential.Device.UNREGISTERED);
   }
 
   private void deleteExpired(Overlay state, List<Token> tokens) {

@@ -8,7 +8,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.mirror.SyncJob;
@@ -17,8 +17,10 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 
-/// Revokes all current certificates, join tokens and access tokens of a user. The account and its
+/// Revokes all current certificates, join tokens and credentials of a user. The account and its
 /// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
 /// Outcome: the revocation time in milliseconds.
 public record RevokeUser(long nowMillis, Caller caller, String name) implements ClientCommand {
@@ -43,12 +45,12 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(revokedAtMillis));
     for (Token token : state.scanAll(Token.all())) {
-      if (!token.role().isServer() && token.name().equals(name)) {
+      if (!token.role().isServer() && token.role() != Role.GATEWAY && token.name().equals(name)) {
         state.delete(token.key());
       }
     }
-    for (AccessToken token : state.scanAll(AccessToken.of(user.uid(), ""))) {
-      state.delete(token.key());
+    for (CredentialKind kind : CredentialKind.values()) {
+      state.scanAll(Credential.of(kind, name)).forEach(row -> state.delete(row.key()));
     }
     state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
     return Outcome.done(revokedAtMillis);

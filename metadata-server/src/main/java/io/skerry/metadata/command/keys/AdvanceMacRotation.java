@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.identity.AccessTokens;
+import io.skerry.metadata.command.identity.CredentialRules;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.Secret;
@@ -39,7 +39,7 @@ public record AdvanceMacRotation(long nowMillis, MacRotation expected) implement
 
   private void revoke(Overlay state, Row row) {
     switch (row) {
-      case AccessToken token -> AccessTokens.revoke(state, token, nowMillis);
+      case Credential token -> CredentialRules.revoke(state, token, nowMillis);
       // The row may be the only record of a server's certificate.
       case Token token when token.use().isPresent() -> state.put(token.expiringAt(nowMillis));
       default -> state.delete(row.key());

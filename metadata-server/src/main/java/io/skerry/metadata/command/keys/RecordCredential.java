@@ -2,14 +2,15 @@ package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.IssuedCredential;
-import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 
 /// Stores an [IssuedCredential] before the credential is handed out. Fails with RETRY if the
 /// overlap has ended in the meantime, so that the record of an overlap is complete.
@@ -49,8 +50,9 @@ public record RecordCredential(IssuedCredential credential) implements Command {
   private static boolean isObsolete(Overlay state, IssuedCredential row) {
     return row.kind() == IssuedCredential.Kind.ACCESS_TOKEN
         && state
-            .get(User.key(row.name()))
-            .flatMap(user -> state.get(AccessToken.key(user.uid(), row.id())))
+            .get(
+                Credential.key(
+                    CredentialKind.TOKEN, Role.USER, row.name(), Credential.idOf(row.id())))
             .isEmpty();
   }
 }

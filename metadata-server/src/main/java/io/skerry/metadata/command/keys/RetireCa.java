@@ -5,16 +5,15 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.command.identity.CredentialRules;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.IssuedCredential;
-import io.skerry.metadata.model.account.RevokedToken;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.CredentialKind;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,12 +49,14 @@ public record RetireCa(Secret certificate, long nowMillis) implements ClientComm
         state.delete(token.key());
       }
     }
-    for (AccessToken token : state.scanAll(RowRange.<AccessToken>all(Table.ACCESS_TOKEN))) {
-      if (!recorded.contains(token.hash())) {
-        state.delete(token.key());
-        if (token.isValidAt(nowMillis)) {
-          state.put(new RevokedToken(nowMillis, token.id()));
-        }
+    for (Credential row : state.scanAll(Credential.of(CredentialKind.TOKEN))) {
+      if (row.detail() instanceof Credential.AccessToken token && recorded.contains(token.hash())) {
+        continue;
+      }
+      if (row.isValidAt(nowMillis)) {
+        CredentialRules.revoke(state, row, nowMillis);
+      } else {
+        state.delete(row.key());
       }
     }
     return Outcome.done();

@@ -5,9 +5,11 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
@@ -16,6 +18,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Arrays;
 import java.util.List;
@@ -64,6 +67,10 @@ public record RotateMasterKey(Caller caller, ActiveMasterKey newKey, List<Rewrap
         state.put(
             new RetiredKey(row.namespace(), row.version(), after(replacements, row.wrapped())));
       }
+    }
+    for (Credential row : state.scanAll(Credential.of(CredentialKind.S3_KEY))) {
+      byte[] secret = after(replacements, row.wrappedSecret().bytes());
+      state.put(row.withDetail(new Credential.S3Key(new WrappedKey(newKey.version(), secret))));
     }
     state.put(newKey);
     MapVersions.bump(state);

@@ -58,11 +58,11 @@ public final class NamespacePurgePlanner {
       // Removed with their session.
       case SESSION, OUTCOME, ALLOCATION, LOCK, LOCK_FENCE, WRITE_DELEGATIONS, USED_INODES -> false;
       // Removed or revoked by UnregisterNamespace.
-      case RETIRED_KEY, ACCESS_TOKEN, TOKEN, USER -> false;
+      case RETIRED_KEY, CREDENTIAL, TOKEN, USER -> false;
       // Not part of a namespace.
       case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;
       case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, USER_GROUP -> false;
-      case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_TOKEN -> false;
+      case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_CREDENTIAL -> false;
       case DELETED_NAMESPACE, DELETED_ACCOUNT -> false;
     };
   }

@@ -61,7 +61,8 @@ public record CaRotationProgress(
             .isPresent();
   }
 
-  /// Returns the users and mirror identities that have no certificate from the new CA yet.
+  /// Returns the users, mirror identities and gateways that have no certificate from the new CA
+  /// yet.
   public List<String> pendingUsers() {
     if (rows.caRetirementMillis() == 0) {
       return List.of();
@@ -70,12 +71,19 @@ public record CaRotationProgress(
         issued(IssuedCredential.Kind.CERTIFICATE)
             .map(IssuedCredential::principal)
             .collect(Collectors.toSet());
-    return Stream.concat(rows.users().stream(), rows.mirrorIdentities().stream())
-        .filter(user -> roles(user).anyMatch(role -> isAdmitted(role, user.name())))
-        .filter(
-            user -> roles(user).noneMatch(role -> moved.contains(role.label() + '/' + user.name())))
-        .map(User::name)
-        .toList();
+    Stream<String> gateways =
+        rows.gateways().stream()
+            .map(it -> Role.GATEWAY.label() + '/' + it.name())
+            .distinct()
+            .filter(principal -> !moved.contains(principal));
+    Stream<String> accounts =
+        Stream.concat(rows.users().stream(), rows.mirrorIdentities().stream())
+            .filter(user -> roles(user).anyMatch(role -> isAdmitted(role, user.name())))
+            .filter(
+                user ->
+                    roles(user).noneMatch(role -> moved.contains(role.label() + '/' + user.name())))
+            .map(User::name);
+    return Stream.concat(accounts, gateways).toList();
   }
 
   private static Stream<Role> roles(User user) {

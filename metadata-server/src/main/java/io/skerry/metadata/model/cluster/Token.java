@@ -4,14 +4,19 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /// A join token. Only the SHA-256 hash of its secret is stored. The row is deleted some time after
 /// it expires, but a redeemed server token remains until that server has registered.
 ///
 /// @param macVersion version of the MAC secret from which the token was derived
+/// @param terms those of the device that joins
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Token(
     byte[] hash,
@@ -20,8 +25,22 @@ public record Token(
     Node.Location location,
     long expiresAtMillis,
     Optional<Use> use,
-    int macVersion)
+    int macVersion,
+    CredentialTerms terms)
     implements Row {
+
+  /// Creates a token without terms.
+  public Token(
+      byte[] hash,
+      Role role,
+      String name,
+      Node.Location location,
+      long expiresAtMillis,
+      Optional<Use> use,
+      int macVersion) {
+    this(hash, role, name, location, expiresAtMillis, use, macVersion, CredentialTerms.NONE);
+  }
+
   /// Records the redemption of a token, timed by the leader's clock.
   ///
   /// @param key SHA-256 of the applicant's public key
@@ -56,11 +75,23 @@ public record Token(
 
   public Token usedBy(Use applicant) {
     return new Token(
-        hash, role, name, location, expiresAtMillis, Optional.of(applicant), macVersion);
+        hash, role, name, location, expiresAtMillis, Optional.of(applicant), macVersion, terms);
   }
 
   public Token expiringAt(long millis) {
-    return new Token(hash, role, name, location, millis, use, macVersion);
+    return new Token(hash, role, name, location, millis, use, macVersion, terms);
+  }
+
+  /// Returns the key of the device that redeems this token. Servers and mirror identities have
+  /// none.
+  public Optional<RowKey<Credential>> deviceKey() {
+    return role.isServer() || role == Role.MIRROR
+        ? Optional.empty()
+        : Optional.of(Credential.key(CredentialKind.DEVICE, role, name, deviceId()));
+  }
+
+  public String deviceId() {
+    return Credential.idOf(HexFormat.of().formatHex(hash));
   }
 
   /// Returns whether the token is unexpired and is either unused or was redeemed by the same
@@ -84,6 +115,7 @@ public record Token(
         && location.equals(t.location)
         && expiresAtMillis == t.expiresAtMillis
         && macVersion == t.macVersion
+        && terms.equals(t.terms)
         && use.equals(t.use);
   }
 

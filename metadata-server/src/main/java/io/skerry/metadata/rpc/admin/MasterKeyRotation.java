@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.admin;
 import io.skerry.metadata.command.keys.RotateMasterKey;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
@@ -24,6 +25,7 @@ import io.skerry.proto.rpc.MasterKeyInfo;
 import io.skerry.proto.rpc.MasterKeyReply;
 import io.skerry.proto.rpc.MasterKeyServer;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
+import io.skerry.proto.types.CredentialKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,6 +153,9 @@ final class MasterKeyRotation {
     state.scan(RetiredKey.all(), Integer.MAX_VALUE).stream()
         .filter(row -> !row.isDestroyed())
         .forEach(row -> wrapped.add(row.wrapped()));
+    state
+        .scanAll(Credential.of(CredentialKind.S3_KEY))
+        .forEach(row -> wrapped.add(row.wrappedSecret().bytes()));
     return wrapped;
   }
 

@@ -37,6 +37,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Writes the audit log. As the outermost interceptor, it records every denied call and, depending
 /// on the [AuditLevel], file operations. Handlers record administrative changes through
@@ -65,12 +66,31 @@ public final class Audit implements ServerInterceptor {
   ///
   /// @param action the method and its arguments; must not contain secrets
   public static void record(String principal, String action, String remoteAddress, String result) {
-    LOG.atInfo()
-        .addKeyValue("principal", principal)
-        .addKeyValue("action", action)
-        .addKeyValue("remoteAddress", remoteAddress)
-        .addKeyValue("result", result)
+    event(
+            principal,
+            action,
+            remoteAddress,
+            result,
+            Optional.ofNullable(PeerCertificate.CURRENT.get()))
         .log("audit");
+  }
+
+  private static LoggingEventBuilder event(
+      String principal,
+      String action,
+      String remoteAddress,
+      String result,
+      Optional<PeerCertificate> certificate) {
+    LoggingEventBuilder event =
+        LOG.atInfo()
+            .addKeyValue("principal", principal)
+            .addKeyValue("action", action)
+            .addKeyValue("remoteAddress", remoteAddress)
+            .addKeyValue("result", result);
+    return certificate
+        .flatMap(PeerCertificate::credential)
+        .map(it -> event.addKeyValue("credential", it.kind().label() + '/' + it.id()))
+        .orElse(event);
   }
 
   /// Writes one audit record with the remote address of the current call.
@@ -213,7 +233,8 @@ public final class Audit implements ServerInterceptor {
     private void write(int subject, String result) {
       String method = getMethodDescriptor().getFullMethodName();
       String action = subject < subjects.size() ? method + ' ' + subjects.get(subject) : method;
-      record(principal, action, RemoteAddressInterceptor.of(delegate()), result);
+      String address = RemoteAddressInterceptor.of(delegate());
+      event(principal, action, address, result, PeerCertificate.of(getAttributes())).log("audit");
     }
 
     private static boolean isDenied(Status status) {

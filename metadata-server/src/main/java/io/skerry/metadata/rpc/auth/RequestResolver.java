@@ -17,6 +17,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
@@ -26,6 +27,7 @@ import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -123,8 +125,9 @@ public final class RequestResolver {
       requireNotRevoked();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
     }
-    if (identity.role() == Role.OPERATOR && Impersonation.CLAIM.get() != null) {
-      throw new RpcException(ErrorCode.ROLE_REFUSED, "an operator cannot impersonate users");
+    if (hasNoFileAccess() && Impersonation.CLAIM.get() != null) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "operators and gateways cannot impersonate users");
     }
     User user =
         find(rows -> rows.account(identity.role(), identity.name()))
@@ -175,6 +178,25 @@ public final class RequestResolver {
     if (reason.isPresent()) {
       throw reason.get();
     }
+    // A device without a row could not be listed or revoked.
+    Optional<PresentedCredential> device = credential().filter(PresentedCredential::isDevice);
+    if (device.isPresent()
+        && find(rows -> rows.credential(CredentialKind.DEVICE, device.get().id())).isEmpty()) {
+      throw RevocationCheck.unknownDevice(identity());
+    }
+  }
+
+  /// Returns the credential that the current call's certificate names.
+  public static Optional<PresentedCredential> credential() {
+    return PeerCertificate.CURRENT.get().credential();
+  }
+
+  /// Returns the ID of the caller's device, or an empty string if it has none.
+  public static String deviceId() {
+    return credential()
+        .filter(PresentedCredential::isDevice)
+        .map(PresentedCredential::id)
+        .orElse("");
   }
 
   /// Returns the caller, rejecting the call unless it has the admin role.
@@ -197,6 +219,10 @@ public final class RequestResolver {
   /// Returns whether the caller has the read-only operator role.
   public static boolean isOperator() {
     return identity().role() == Role.OPERATOR;
+  }
+
+  private static boolean hasNoFileAccess() {
+    return isOperator() || identity().role() == Role.GATEWAY;
   }
 
   /// Locates a namespace. Verifies that the caller has a role in it, that this server leads its
@@ -230,11 +256,11 @@ public final class RequestResolver {
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     requireFreshSnapshot();
     Location location = new Location(namespace, replica, path);
-    // Operators get here only for the usage and mirror links of a namespace.
+    // Operators get here only for the usage and mirror links of a namespace, gateways for buckets.
     boolean open =
         namespace.roles().defaultRole().includes(NamespaceRole.READER)
             && TokenScopeCheck.currentScope().directory() == 0;
-    if (!open && !isOperator()) {
+    if (!open && !hasNoFileAccess()) {
       if (shares) {
         location.requireRoleOrShare(caller(location), NamespaceRole.READER);
       } else {

@@ -8,7 +8,6 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.PresentedToken;
 import io.skerry.transport.security.Revocations;
 import java.util.Optional;
 
@@ -31,6 +30,9 @@ final class RevocationCheck {
                           ErrorCode.MIRROR_DELETED,
                           "the link of " + identity.principal() + " was deleted")
                       : mirrorRefusal(identity, "was revoked"));
+    }
+    if (identity.role() == Role.GATEWAY) {
+      return checkCredential(rows, certificate);
     }
     long deletedAt = rows.deletedUsers().getOrDefault(identity.name(), 0L);
     if (!identity.role().isServer()
@@ -64,10 +66,6 @@ final class RevocationCheck {
 
   private static Optional<RpcException> check(
       RootGroupSnapshot rows, User user, PeerCertificate certificate) {
-    if (certificate.token().map(PresentedToken::id).filter(rows::isTokenRevoked).isPresent()) {
-      return refusal(
-          ErrorCode.UNAUTHENTICATED, "the access token of " + user.name() + " was revoked");
-    }
     if (Revocations.predatesRevocation(certificate.notBefore(), user.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
@@ -78,7 +76,28 @@ final class RevocationCheck {
               + ' '
               + user.name());
     }
-    return Optional.empty();
+    return checkCredential(rows, certificate);
+  }
+
+  private static Optional<RpcException> checkCredential(
+      RootGroupSnapshot rows, PeerCertificate certificate) {
+    String holder = certificate.identity().orElseThrow().name();
+    return certificate
+        .credential()
+        .filter(it -> rows.isCredentialRevoked(it.id()))
+        .flatMap(
+            it ->
+                refusal(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the %s of %s was revoked".formatted(it.kind().noun(), holder)));
+  }
+
+  static RpcException unknownDevice(PeerIdentity identity) {
+    return new RpcException(
+        ErrorCode.UNAUTHENTICATED,
+        ("this device was revoked, or joined after the backup from which the cluster was restored;"
+                + " ask an administrator for a new token: skerry token create %s %s")
+            .formatted(identity.role().label(), identity.name()));
   }
 
   static RpcException unknownAccount(PeerIdentity identity) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.identity.CreateCredential;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
@@ -9,7 +10,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.PresentedToken;
+import io.skerry.transport.security.PresentedCredential;
 import java.util.Optional;
 
 /// Enforces the scope of the caller's access token or mirror identity. Other certificates have full
@@ -21,8 +22,8 @@ final class TokenScopeCheck {
 
   static TokenScope currentScope() {
     return Optional.ofNullable(PeerCertificate.CURRENT.get())
-        .flatMap(PeerCertificate::token)
-        .map(PresentedToken::scope)
+        .flatMap(PeerCertificate::credential)
+        .map(PresentedCredential::scope)
         .orElse(TokenScope.FULL);
   }
 
@@ -54,7 +55,8 @@ final class TokenScopeCheck {
   /// Rejects a command outside the token's scope. Called for every client command.
   static void requirePermitted(GroupReplica replica, ClientCommand command) {
     TokenScope scope = currentScope();
-    if (scope.equals(TokenScope.FULL)) {
+    // That command compares the scopes itself.
+    if (scope.equals(TokenScope.FULL) || command instanceof CreateCredential) {
       return;
     }
     // The root group holds no files, so a scoped token may only clean up there.

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.keys.RecordCredential;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
@@ -15,6 +16,7 @@ import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerChain;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import io.skerry.transport.security.Revocations;
 import io.skerry.transport.security.TrustBundle;
 import io.skerry.transport.security.TrustInterceptor;
@@ -38,6 +40,11 @@ final class CredentialIssuer {
   CredentialIssuer(HandlerDependencies shared) {
     this.shared = shared;
     this.resolver = shared.resolver();
+  }
+
+  /// Returns what a certificate says about a credential.
+  static PresentedCredential claim(Credential credential) {
+    return new PresentedCredential(credential.kind(), credential.id(), credential.terms().scope());
   }
 
   /// Loads the cluster's CA, including its private key.
@@ -73,8 +80,9 @@ final class CredentialIssuer {
     Instant issuedAt =
         Revocations.issueTime(
             Math.max(now - BACKDATE.toMillis(), revokedAtMillis), revokedAtMillis);
+    var issuance = CertificateAuthority.Issuance.renewable(issuedAt, RequestResolver.credential());
     String chain =
-        ca.chain(ca.issue(identity, key, CertificateAuthority.hosts(presented.leaf()), issuedAt));
+        ca.chain(ca.issue(identity, key, CertificateAuthority.hosts(presented.leaf()), issuance));
     Audit.record(identity.principal(), "RenewCertificate for CA " + ca.trust().version(), "done");
     return chain;
   }

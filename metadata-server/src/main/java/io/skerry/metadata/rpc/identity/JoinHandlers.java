@@ -3,6 +3,8 @@ package io.skerry.metadata.rpc.identity;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RedeemToken;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.cluster.Token;
@@ -28,6 +30,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -140,15 +143,15 @@ public final class JoinHandlers implements BindableService {
             .filter(row -> row.isRedeemableBy(keyHash, mutations.nowMillis()))
             .orElseThrow(() -> refusal(found, keyHash));
     checkHosts(request, token);
-    if (!token.role().isServer()
-        && token.role() != Role.MIRROR
-        && resolver.snapshot().user(token.name()).isEmpty()) {
+    if (token.role().isUser() && resolver.snapshot().user(token.name()).isEmpty()) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
     // Before the redemption, so that a join at the very end of an overlap is still recorded.
     CertificateAuthority ca = issuer.loadCa();
     mutations.submitWithoutSession(
-        root, Caller.SERVICE, new RedeemToken(hash, keyHash, mutations.nowMillis()));
+        root,
+        Caller.SERVICE,
+        new RedeemToken(hash, keyHash, mutations.nowMillis(), request.getHostName()));
     Token used =
         calls
             .readApplied(root, view -> view.get(Token.key(hash)))
@@ -193,17 +196,12 @@ public final class JoinHandlers implements BindableService {
 
   /// Verifies the caller's proof of possession and returns its public key.
   private static PublicKey verifiedKey(JoinRequest request) {
-    if (request.getPublicKey().size() > MAX_KEY_BYTES
-        || request.getSecret().size() != SECRET_BYTES) {
-      throw RpcException.invalid("the token secret or the P-256 public key has an invalid length");
+    if (request.getSecret().size() != SECRET_BYTES) {
+      throw RpcException.invalid("the token secret has an invalid length");
     }
+    byte[] encoded = request.getPublicKey().toByteArray();
+    PublicKey key = publicKey(encoded);
     try {
-      byte[] encoded = request.getPublicKey().toByteArray();
-      PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
-      if (!(key instanceof ECPublicKey ec)
-          || ec.getParams().getCurve().getField().getFieldSize() != CURVE_BITS) {
-        throw RpcException.invalid("the public key is not a P-256 key");
-      }
       Signature signature = Signature.getInstance("SHA256withECDSA");
       signature.initVerify(key);
       signature.update(PROOF_PREFIX.getBytes(StandardCharsets.US_ASCII));
@@ -215,8 +213,23 @@ public final class JoinHandlers implements BindableService {
       }
       return key;
     } catch (GeneralSecurityException e) {
-      throw RpcException.invalid("cannot parse the public key or the proof of possession");
+      throw RpcException.invalid("cannot parse the proof of possession");
     }
+  }
+
+  /// Parses the public key of a requested certificate.
+  static PublicKey publicKey(byte[] encoded) {
+    try {
+      if (encoded.length <= MAX_KEY_BYTES
+          && KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded))
+              instanceof ECPublicKey key
+          && key.getParams().getCurve().getField().getFieldSize() == CURVE_BITS) {
+        return key;
+      }
+    } catch (GeneralSecurityException e) {
+      throw RpcException.invalid("cannot parse the public key");
+    }
+    throw RpcException.invalid("the public key is not a P-256 key");
   }
 
   private static void checkHosts(JoinRequest request, Token token) {
@@ -236,10 +249,12 @@ public final class JoinHandlers implements BindableService {
     try {
 
       PeerIdentity identity = new PeerIdentity(servers.cluster(), token.role(), token.name());
+      Optional<PresentedCredential> device = token.deviceKey().map(this::device);
       CertificateAuthority.Issuance issue =
           new CertificateAuthority.Issuance(
               serial(token, key, hosts),
-              issuer.recordJoin(ca, identity, key, token.use().orElseThrow().atMillis()));
+              issuer.recordJoin(ca, identity, key, token.use().orElseThrow().atMillis()),
+              device);
       X509Certificate certificate = ca.issue(identity, key, hosts, issue);
       JoinReply.Builder reply = JoinReply.newBuilder();
       if (token.role() == Role.METADATA) {
@@ -258,6 +273,13 @@ public final class JoinHandlers implements BindableService {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot sign the certificate", e);
     }
+  }
+
+  private PresentedCredential device(RowKey<Credential> key) {
+    return calls
+        .readApplied(resolver.groups().root(), view -> view.get(key))
+        .map(CredentialIssuer::claim)
+        .orElseThrow(() -> new RpcException(ErrorCode.TOKEN_REFUSED, "the device was revoked"));
   }
 
   /// Adds the cluster configuration that a joining metadata server needs.

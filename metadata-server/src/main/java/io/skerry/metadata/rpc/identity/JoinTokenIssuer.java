@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.CreateToken;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
@@ -20,6 +21,7 @@ import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MirrorToken;
@@ -63,9 +65,19 @@ public final class JoinTokenIssuer {
         role == Role.MIRROR
             ? MirrorAccount.of(secret.hash(), request.getName()).name()
             : request.getName();
+    CredentialTerms terms =
+        new CredentialTerms(
+            request.getNote(), ScopeMessages.scope(request.getScope()), RequestResolver.deviceId());
     CreateToken command =
         new CreateToken(
-            caller, secret.hash(), role, name, location, expiresAtMillis, secret.mac().version());
+            caller,
+            secret.hash(),
+            role,
+            name,
+            location,
+            expiresAtMillis,
+            secret.mac().version(),
+            terms);
     TokenSecret registered =
         secret.registered(
             mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
@@ -88,8 +100,8 @@ public final class JoinTokenIssuer {
             .orElseThrow(
                 () ->
                     RpcException.invalid(
-                        "unknown role; expected metadata, storage, worker, user, operator or"
-                            + " admin"));
+                        "unknown role; expected metadata, storage, worker, user, operator,"
+                            + " gateway or admin"));
     if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
       throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
@@ -101,7 +113,7 @@ public final class JoinTokenIssuer {
       if (resolver.find(rows -> rows.namespace(request.getName())).isEmpty()) {
         throw RpcException.notFound("unknown namespace \"" + request.getName() + '"');
       }
-    } else if (!role.isServer() && resolver.snapshot().user(request.getName()).isEmpty()) {
+    } else if (role.isUser() && resolver.snapshot().user(request.getName()).isEmpty()) {
       throw RpcException.notFound("unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;

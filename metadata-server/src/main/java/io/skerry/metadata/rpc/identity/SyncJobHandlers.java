@@ -105,13 +105,13 @@ public final class SyncJobHandlers implements BindableService {
     boolean scoped =
         PeerCertificate.CURRENT
             .get()
-            .token()
+            .credential()
             .filter(token -> !token.scope().equals(TokenScope.FULL))
             .isPresent();
     if (scoped || Impersonation.CLAIM.get() != null) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
-          "restricted access tokens and impersonating callers cannot access sync job records");
+          "limited credentials and impersonating callers cannot access sync job records");
     }
     return caller;
   }

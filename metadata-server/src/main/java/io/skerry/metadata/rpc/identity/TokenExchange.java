@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.skerry.metadata.command.identity.AccessTokens;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.command.identity.CredentialRules;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
@@ -13,6 +13,7 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.WireEnum;
@@ -50,7 +51,7 @@ final class TokenExchange {
   }
 
   /// A token and its user, read from the same view.
-  private record Holder(User user, AccessToken token) {}
+  private record Holder(User user, Credential token) {}
 
   /// @param key a public key whose possession the caller has proved
   JoinReply issueCertificate(GroupReplica root, JoinRequest request, PublicKey key) {
@@ -72,11 +73,9 @@ final class TokenExchange {
     try {
       CertificateAuthority ca = issuer.loadCa();
       PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, holder.user().name());
-      CertificateAuthority.TokenGrant tokenClaims =
-          new CertificateAuthority.TokenGrant(
-              holder.token().id(), holder.token().scope(), expiresAt);
-      CertificateAuthority.Issuance issue =
-          CertificateAuthority.Issuance.forToken(issuedAt, tokenClaims);
+      var issue =
+          CertificateAuthority.Issuance.shortLived(
+              issuedAt, expiresAt, CredentialIssuer.claim(holder.token()));
       X509Certificate certificate = ca.issue(identity, key, List.of(), issue);
       return JoinReply.newBuilder()
           .setCertificateChain(ca.chain(certificate))
@@ -96,19 +95,18 @@ final class TokenExchange {
   }
 
   private static Optional<Holder> holder(StateReader view, String name, String hash) {
-    return view.get(User.key(name))
-        .flatMap(
-            user ->
-                view.get(AccessToken.key(user.uid(), hash)).map(token -> new Holder(user, token)));
+    return view.get(Credential.key(CredentialKind.TOKEN, Role.USER, name, Credential.idOf(hash)))
+        .filter(token -> token.hasHash(hash))
+        .flatMap(token -> view.get(User.key(name)).map(user -> new Holder(user, token)));
   }
 
-  private static Duration certificateTtl(AccessToken token, long now) {
+  private static Duration certificateTtl(Credential token, long now) {
     Duration fraction =
         Duration.ofMillis(
             (token.expiresAtMillis() - token.createdAtMillis()) / CERTIFICATES_PER_TOKEN);
     Duration preferred = fraction.compareTo(MIN_TTL) < 0 ? MIN_TTL : fraction;
     Duration remaining = Duration.ofMillis(token.expiresAtMillis() - now);
-    return List.of(preferred, remaining, AccessTokens.MAX_CERTIFICATE_TTL).stream()
+    return List.of(preferred, remaining, CredentialRules.MAX_CERTIFICATE_TTL).stream()
         .min(Duration::compareTo)
         .orElseThrow();
   }

@@ -33,7 +33,7 @@ public final class UserCertificates {
     this.issuer = new CredentialIssuer(shared);
   }
 
-  /// Reissues the certificate of the current call for the same identity and key.
+  /// Reissues the certificate of the current call for the same identity, key and device.
   public RenewCertificateReply renew(RenewCertificateRequest request) {
     var _ = resolver.root();
     // Read the clock first, and then confirm the state with a quorum: any revocation that the check
@@ -45,7 +45,7 @@ public final class UserCertificates {
     PeerCertificate current = PeerCertificate.CURRENT.get();
     if (identity.role().isServer()
         || Impersonation.CLAIM.get() != null
-        || current.token().isPresent()
+        || current.credential().filter(it -> !it.isDevice()).isPresent()
         || current
             .notBefore()
             .plus(CertificateAuthority.USER_VALIDITY)
@@ -65,9 +65,11 @@ public final class UserCertificates {
               ErrorCode.NOT_PERMITTED,
               "the certificate is less than a day old according to the cluster's clock");
         }
-        Instant issuedAt = now.minus(CredentialIssuer.BACKDATE);
+        var issuance =
+            CertificateAuthority.Issuance.renewable(
+                now.minus(CredentialIssuer.BACKDATE), current.credential());
         reply.setCertificate(
-            ca.chain(ca.issue(identity, leaf.getPublicKey(), List.of(), issuedAt)));
+            ca.chain(ca.issue(identity, leaf.getPublicKey(), List.of(), issuance)));
         Audit.record(identity.principal(), "RenewCertificate", "done");
       }
       return reply.build();

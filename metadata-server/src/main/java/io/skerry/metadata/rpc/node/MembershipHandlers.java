@@ -316,7 +316,7 @@ public final class MembershipHandlers implements BindableService {
       for (Node other : resolver.snapshot().nodes()) {
         addIfRecent(reply, other.principal(), other.revokedAtMillis());
       }
-      resolver.snapshot().revokedTokens().stream()
+      resolver.snapshot().revokedCredentials().stream()
           .filter(token -> isRecentRevocation(token.atMillis()))
           .forEach(token -> reply.addRevokedTokens(token.id()));
       reply.setScrubPaused(resolver.isPaused(Job.SCRUB));

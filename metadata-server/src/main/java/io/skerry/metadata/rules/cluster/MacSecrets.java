@@ -1,14 +1,13 @@
 package io.skerry.metadata.rules.cluster;
 
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,8 +37,12 @@ public final class MacSecrets {
     return Stream.<Row>concat(
             state.scan(Token.all(), Integer.MAX_VALUE).stream()
                 .filter(it -> it.macVersion() <= previous && it.expiresAtMillis() > nowMillis),
-            state.scan(RowRange.<AccessToken>all(Table.ACCESS_TOKEN), Integer.MAX_VALUE).stream()
-                .filter(it -> it.macVersion() <= previous && it.isValidAt(nowMillis)))
+            state.scanAll(Credential.of(CredentialKind.TOKEN)).stream()
+                .filter(
+                    it ->
+                        it.detail() instanceof Credential.AccessToken token
+                            && token.macVersion() <= previous)
+                .filter(it -> it.isValidAt(nowMillis)))
         .toList();
   }
 }

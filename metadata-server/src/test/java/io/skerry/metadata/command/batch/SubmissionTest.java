@@ -22,7 +22,7 @@ import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.identity.RemoveSyncJob;
-import io.skerry.metadata.command.identity.RevokeAccessToken;
+import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.command.mirror.DeleteMirror;
 import io.skerry.metadata.command.mirror.MirrorAccess;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
@@ -102,7 +102,7 @@ final class SubmissionTest {
 
   @Test
   void fullDiskAllowsUsersToRevokeAccessButNotToGrantIt() {
-    assertTrue(isAllowed(ALICE, new RevokeAccessToken(1, ALICE, ALICE.uid(), "token")));
+    assertTrue(isAllowed(ALICE, new RevokeCredential(1, ALICE, "", Optional.empty())));
     assertTrue(isAllowed(ALICE, share(Optional.of(NamespaceRole.NONE))));
     assertTrue(isAllowed(ALICE, share(Optional.empty())));
     assertTrue(isAllowed(ALICE, new GrantRole(ALICE, "demo", "user:bob", NamespaceRole.NONE)));

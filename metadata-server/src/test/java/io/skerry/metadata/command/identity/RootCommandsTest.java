@@ -21,9 +21,7 @@ import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
 import io.skerry.metadata.fsck.FsckScan;
-import io.skerry.metadata.model.account.AccessToken;
 import io.skerry.metadata.model.account.IdRange;
-import io.skerry.metadata.model.account.RevokedToken;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.JobPause;
@@ -46,7 +44,6 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.SyncJobStatus;
-import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,11 +145,7 @@ class RootCommandsTest {
     runOk(token(3, Role.USER, "admin"));
     runOk(token(4, Role.STORAGE, "alice"));
 
-    runOk(new CreateAccessToken(ADMIN, "alice", accessToken(1000, 5, 1, 90_000)));
-    runOk(new CreateAccessToken(ADMIN, "admin", accessToken(0, 6, 1, 90_000)));
-
     assertEquals(List.of(70_000L), runOk(new RevokeUser(70_000, ADMIN, "alice")));
-    assertEquals(List.of(0), root.all(AccessToken.class).stream().map(AccessToken::uid).toList());
     User alice = root.get(User.key("alice")).orElseThrow();
     assertEquals(70_000, alice.revokedAtMillis());
     assertEquals(1000, alice.uid());
@@ -167,62 +160,6 @@ class RootCommandsTest {
     assertRejected(ErrorCode.NOT_FOUND, new RevokeUser(80_000, ADMIN, "nobody"));
     assertRejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, ADMIN, "admin"));
     assertRejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, MetadataFixture.ALICE, "admin"));
-  }
-
-  private static AccessToken accessToken(int uid, int hash, long createdAt, long expiresAt) {
-    return new AccessToken(
-        uid, String.format("%064x", hash), createdAt, expiresAt, "", TokenScope.FULL, 1);
-  }
-
-  @Test
-  void accessTokensAreLimitedByOwnerExpiryAndCount() {
-    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
-    runOk(new CreateUser(ADMIN, "bob", 0, List.of()));
-    Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
-    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 1, 0, 500)));
-    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 2, 400, 900)));
-    assertRejected(
-        ErrorCode.NOT_PERMITTED, new CreateAccessToken(alice, "bob", accessToken(1001, 3, 0, 9)));
-    assertRejected(
-        ErrorCode.NOT_FOUND, new CreateAccessToken(alice, "bob", accessToken(1000, 3, 0, 9)));
-    assertRejected(
-        ErrorCode.INVALID_ARGUMENT,
-        new CreateAccessToken(alice, "alice", accessToken(1000, 3, 9, 9)));
-
-    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 4, 500, 900)));
-    assertEquals(2, root.all(AccessToken.class).size(), "the first token has expired");
-    runOk(
-        state -> {
-          for (int i = 0; i < CreateAccessToken.MAX_TOKENS - 2; i++) {
-            state.put(accessToken(1000, 10 + i, 500, 900));
-          }
-          return Outcome.done();
-        });
-    AccessToken tooMany = accessToken(1000, 5, 500, 900);
-    assertRejected(ErrorCode.QUOTA_EXCEEDED, new CreateAccessToken(alice, "alice", tooMany));
-    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 5, 900, 1_000)));
-    assertEquals(1, root.all(AccessToken.class).size());
-  }
-
-  @Test
-  void tokenRevocationIsRetainedUntilCertificatesExpire() {
-    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
-    Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
-    Caller bob = new Caller("user/bob", 1001, 1001, List.of(), false);
-    AccessToken first = accessToken(1000, 0, 0, Long.MAX_VALUE);
-    AccessToken second =
-        new AccessToken(1000, "ab".repeat(32), 0, Long.MAX_VALUE, "", TokenScope.FULL, 1);
-    runOk(new CreateAccessToken(alice, "alice", first));
-    runOk(new CreateAccessToken(alice, "alice", second));
-
-    assertRejected(ErrorCode.NOT_PERMITTED, new RevokeAccessToken(5, bob, 1000, first.id()));
-    runOk(new RevokeAccessToken(5, alice, 1000, first.id()));
-    assertRejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
-    assertEquals(List.of(new RevokedToken(5, first.id())), root.all(RevokedToken.class));
-
-    long later = AccessTokens.MAX_CERTIFICATE_TTL.multipliedBy(2).toMillis();
-    runOk(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
-    assertEquals(List.of(new RevokedToken(later, second.id())), root.all(RevokedToken.class));
   }
 
   @Test

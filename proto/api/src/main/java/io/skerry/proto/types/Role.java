@@ -42,6 +42,11 @@ public enum Role implements Labeled {
     return this == METADATA || this == STORAGE || this == WORKER;
   }
 
+  /// Returns whether the holder needs a user account.
+  public boolean isUser() {
+    return this == USER || this == ADMIN || this == OPERATOR;
+  }
+
   /// Returns whether per-user limits on calls and memory apply to the holder.
   public boolean isLimited() {
     return this == USER || this == MIRROR || this == OPERATOR || this == GATEWAY;

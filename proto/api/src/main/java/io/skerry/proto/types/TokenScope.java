@@ -3,7 +3,7 @@ package io.skerry.proto.types;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Restricts an access token to a subset of its user's permissions. Immutable.
+/// Restricts a credential to a subset of its user's permissions. Immutable.
 ///
 /// @param readOnly whether modifications are forbidden
 /// @param namespace the only accessible namespace; empty for all
@@ -27,6 +27,14 @@ public record TokenScope(boolean readOnly, String namespace, long directory) {
   public boolean covers(String name) {
     // An inode ID has no meaning without a namespace.
     return namespace.isEmpty() ? directory == 0 : namespace.equals(name);
+  }
+
+  /// Returns whether this scope permits everything that another one does. A subdirectory does not
+  /// count as included, because it can be moved elsewhere.
+  public boolean includes(TokenScope other) {
+    return (!readOnly || other.readOnly)
+        && (namespace.isEmpty() || namespace.equals(other.namespace))
+        && (directory == 0 || directory == other.directory);
   }
 
   /// Encodes the scope as URI segments; empty for [#FULL].

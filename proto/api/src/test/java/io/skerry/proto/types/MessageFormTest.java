@@ -11,14 +11,15 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.skerry.proto.mirror.Mirror;
-import io.skerry.proto.rpc.AccessTokenServiceOuterClass;
 import io.skerry.proto.rpc.AttributeServiceOuterClass;
 import io.skerry.proto.rpc.BackupServiceOuterClass;
 import io.skerry.proto.rpc.CallServiceOuterClass;
 import io.skerry.proto.rpc.ChunkServiceOuterClass;
 import io.skerry.proto.rpc.ClusterServiceOuterClass;
 import io.skerry.proto.rpc.Common;
+import io.skerry.proto.rpc.CredentialServiceOuterClass;
 import io.skerry.proto.rpc.FeedServiceOuterClass;
+import io.skerry.proto.rpc.GatewayServiceOuterClass;
 import io.skerry.proto.rpc.KeyServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
@@ -54,7 +55,8 @@ final class MessageFormTest {
 
   private static final List<FileDescriptor> FILES =
       List.of(
-          AccessTokenServiceOuterClass.getDescriptor(),
+          CredentialServiceOuterClass.getDescriptor(),
+          GatewayServiceOuterClass.getDescriptor(),
           SyncJobServiceOuterClass.getDescriptor(),
           PeerServiceOuterClass.getDescriptor(),
           AttributeServiceOuterClass.getDescriptor(),

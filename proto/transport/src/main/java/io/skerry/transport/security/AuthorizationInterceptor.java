@@ -44,7 +44,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.VersionService", USERS),
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
-          Map.entry("skerry.rpc.v1.AccessTokenService", USERS),
+          Map.entry("skerry.rpc.v1.CredentialService", USERS),
           Map.entry("skerry.rpc.v1.MirrorService", USERS),
           Map.entry("skerry.rpc.v1.SyncJobService", USERS),
           Map.entry("skerry.rpc.v1.BackupService", ADMINS),
@@ -85,6 +85,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
         switch (caller.role()) {
           case MIRROR -> RoleMethods.MIRROR.contains(method);
           case OPERATOR -> RoleMethods.OPERATOR.contains(method);
+          case GATEWAY -> RoleMethods.GATEWAY.contains(method);
           default -> allowed.contains(caller.role());
         };
     if (!permitted) {
@@ -101,7 +102,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
   /// Returns the message for a caller that lacks the admin role.
   public static String notAdministrator(
       PeerIdentity caller, Optional<PeerCertificate> certificate) {
-    return certificate.flatMap(PeerCertificate::token).isPresent()
+    return certificate.flatMap(PeerCertificate::credential).filter(it -> !it.isDevice()).isPresent()
         ? "an access token never has administrator rights; use an administrator's identity"
         : caller.principal() + " is not an administrator of this cluster";
   }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// @param identity empty if the certificate has no Skerry identity
 /// @param notBefore start of the validity period
 /// @param notAfter end of the validity period
-/// @param token the access token for which the certificate was issued, if any
+/// @param credential empty for servers, mirror identities and certificates issued offline
 /// @param chain the certificates themselves
 public record PeerCertificate(
     Optional<PeerIdentity> identity,
     Instant notBefore,
     Instant notAfter,
-    Optional<PresentedToken> token,
+    Optional<PresentedCredential> credential,
     PeerChain chain) {
   /// The caller's certificate. Set in every server call that passed {@link
   /// AuthorizationInterceptor}.
@@ -61,7 +61,7 @@ public record PeerCertificate(
                 PeerIdentity.of(leaf),
                 leaf.getNotBefore().toInstant(),
                 leaf.getNotAfter().toInstant(),
-                PeerIdentity.token(leaf),
+                PeerIdentity.credential(leaf),
                 new PeerChain(
                     Stream.of(session.getPeerCertificates())
                         .map(X509Certificate.class::cast)

@@ -1,6 +1,8 @@
 package io.skerry.transport.security;
 
 import io.grpc.Context;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.net.URI;
@@ -17,7 +19,6 @@ public record PeerIdentity(String cluster, Role role, String name) {
   public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
 
   private static final int SAN_TYPE_URI = 6;
-  private static final String TOKEN = "token";
 
   /// Returns the URI used in certificates.
   public String uri() {
@@ -29,10 +30,11 @@ public record PeerIdentity(String cluster, Role role, String name) {
     return role.label() + '/' + name;
   }
 
-  /// Returns the URI that binds a certificate to the ID and scope of an access token.
-  public String tokenUri(String token, TokenScope scope) {
-    String uri = "skerry://" + cluster + '/' + TOKEN + '/' + token;
-    return scope.parts().isEmpty() ? uri : uri + '/' + String.join("/", scope.parts());
+  /// Returns the URI that binds a certificate to a credential: `skerry://CLUSTER/KIND/ID[/SCOPE]`.
+  public String uri(PresentedCredential credential) {
+    String uri = "skerry://" + cluster + '/' + credential.kind().label() + '/' + credential.id();
+    List<String> scope = credential.scope().parts();
+    return scope.isEmpty() ? uri : uri + '/' + String.join("/", scope);
   }
 
   /// Returns the certificate's Skerry identity, if it has one.
@@ -40,15 +42,18 @@ public record PeerIdentity(String cluster, Role role, String name) {
     return uris(certificate).stream().flatMap(uri -> parse(uri).stream()).findFirst();
   }
 
-  /// Returns the access token for which the certificate was issued, if any.
-  public static Optional<PresentedToken> token(X509Certificate certificate) {
-    return uris(certificate).stream()
-        .map(uri -> List.of(uri.split("/", -1)))
-        .filter(parts -> parts.size() >= 5 && parts.get(3).equals(TOKEN))
-        .map(
-            parts ->
-                new PresentedToken(parts.get(4), TokenScope.of(parts.subList(5, parts.size()))))
-        .findFirst();
+  /// Returns the credential for which the certificate was issued, if any.
+  public static Optional<PresentedCredential> credential(X509Certificate certificate) {
+    for (String uri : uris(certificate)) {
+      List<String> parts = List.of(uri.split("/", -1));
+      Optional<CredentialKind> kind =
+          parts.size() < 5 ? Optional.empty() : Labeled.parse(CredentialKind.class, parts.get(3));
+      if (kind.isPresent()) {
+        TokenScope scope = TokenScope.of(parts.subList(5, parts.size()));
+        return Optional.of(new PresentedCredential(kind.get(), parts.get(4), scope));
+      }
+    }
+    return Optional.empty();
   }
 
   private static List<String> uris(X509Certificate certificate) {

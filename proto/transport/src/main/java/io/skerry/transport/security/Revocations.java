@@ -8,9 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /// A revocation list. It covers all certificates issued to a user or server up to a given time, and
-/// all certificates issued for a revoked access token. Certificate times have one-second
-/// resolution, so a certificate issued in the same second as the revocation is also revoked.
-/// Immutable.
+/// all certificates issued for a revoked credential. Certificate times have one-second resolution,
+/// so a certificate issued in the same second as the revocation is also revoked. Immutable.
 public final class Revocations {
   /// A certificate's validity starts this long before it is issued, to tolerate clock skew.
   public static final Duration BACKDATING = Duration.ofMinutes(5);
@@ -21,19 +20,23 @@ public final class Revocations {
   private static final long MILLIS_PER_SECOND = 1_000;
 
   private final Map<String, Long> atMillis;
-  private final Set<String> tokens;
+  private final Set<String> credentials;
 
   /// @param atMillis revocation time in epoch milliseconds, keyed by user name or by a server's
   ///   `ROLE/NAME`
-  /// @param tokens IDs of revoked access tokens
-  public Revocations(Map<String, Long> atMillis, Set<String> tokens) {
+  /// @param credentials IDs of revoked credentials
+  public Revocations(Map<String, Long> atMillis, Set<String> credentials) {
     this.atMillis = new HashMap<>(atMillis);
-    this.tokens = new HashSet<>(tokens);
+    this.credentials = new HashSet<>(credentials);
   }
 
-  /// Returns whether the certificate's holder or access token has been revoked.
+  /// Returns whether the certificate's holder or credential has been revoked.
   public boolean isRevoked(PeerCertificate certificate) {
-    return certificate.token().map(PresentedToken::id).filter(tokens::contains).isPresent()
+    return certificate
+            .credential()
+            .map(PresentedCredential::id)
+            .filter(credentials::contains)
+            .isPresent()
         || certificate
             .identity()
             .map(it -> it.role().isServer() ? it.principal() : it.name())

@@ -51,6 +51,16 @@ final class RoleMethods {
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
 
+  /// These reveal only the names of buckets, unless the caller presents a user's signature.
+  static final Set<String> GATEWAY =
+      Stream.of(
+              methods("Call", "Multiplex"),
+              methods("Cluster", "WhoAmI ListServers RenewCertificate"),
+              methods("Gateway", "RegisterGateway AuthenticateKey"),
+              methods("Gateway", "FindBucket ListBuckets GetBucketCors"))
+          .flatMap(Function.identity())
+          .collect(Collectors.toUnmodifiableSet());
+
   private RoleMethods() {}
 
   private static Stream<String> methods(String service, String names) {

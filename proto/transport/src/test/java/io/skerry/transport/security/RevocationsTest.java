@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Instant;
@@ -50,7 +51,7 @@ class RevocationsTest {
         Optional.of(identity),
         before,
         Instant.MAX,
-        token.map(id -> new PresentedToken(id, TokenScope.FULL)),
+        token.map(id -> new PresentedCredential(CredentialKind.TOKEN, id, TokenScope.FULL)),
         new PeerChain(List.of()));
   }
 

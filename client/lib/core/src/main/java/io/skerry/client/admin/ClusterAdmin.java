@@ -116,8 +116,9 @@ public interface ClusterAdmin {
   /// Reports what deleting a namespace would destroy. Requires the admin role.
   NamespaceContents inspectNamespace(String name) throws SkerryException;
 
-  /// Irreversibly deletes a namespace with its keys and grants, and revokes the tokens that are
-  /// restricted to it. The name is free on return. Space is freed in the background; see [#health].
+  /// Irreversibly deletes a namespace with its keys and grants, and revokes the credentials that
+  /// are restricted to it. The name is free on return. Space is freed in the background; see
+  /// [#health].
   ///
   /// @param recursive whether to delete files, snapshots, versions and trash too
   /// @throws SkerryException DIRECTORY_NOT_EMPTY if it has any and `recursive` is false;
@@ -147,9 +148,9 @@ public interface ClusterAdmin {
                     ErrorCode.NOT_FOUND, "/" + name, "/" + name + ": no such namespace"));
   }
 
-  /// Revokes all certificates and join tokens issued to a user so far, effective within a minute.
-  /// The account and its files remain, and the user can join again with a new token. Callers cannot
-  /// revoke themselves.
+  /// Revokes all devices, tokens and S3 keys of a user, effective within a minute. The account and
+  /// its files remain, and the user can join again with a new token. Callers cannot revoke
+  /// themselves.
   UserAccount revokeUser(String name) throws SkerryException;
 
   /// Creates a user.
@@ -189,7 +190,15 @@ public interface ClusterAdmin {
   ///
   /// @param ttl validity period of the token, at most 30 days
   default Invitation invite(String name, List<String> groups, Duration ttl) throws SkerryException {
-    return Invitation.create(this, name, groups, ttl);
+    return invite(name, groups, "", ttl, TokenScope.FULL);
+  }
+
+  /// Like [#invite(String, List, Duration)], with the note and scope of [#createDeviceToken].
+  default Invitation invite(
+      String name, List<String> groups, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    return Invitation.create(
+        this, name, groups, ttl, () -> createDeviceToken(Role.USER, name, note, ttl, scope));
   }
 
   /// Creates a user group.
@@ -230,6 +239,13 @@ public interface ClusterAdmin {
   String createJoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException;
 
+  /// Like [#createJoinToken], for the device of a user or for a gateway.
+  ///
+  /// @param note describes the device; empty for its host name
+  /// @param scope restricts the device; must be full unless the role is `USER`
+  String createDeviceToken(Role role, String name, String note, Duration ttl, TokenScope scope)
+      throws SkerryException;
+
   /// Like [#createJoinToken], but also for an existing server that needs a new certificate. Any
   /// machine that redeems the token obtains that server's identity.
   String createRejoinToken(Role role, String name, String site, String rack, Duration ttl)
@@ -249,17 +265,6 @@ public interface ClusterAdmin {
   /// Like [#createAccessToken(String, String, Duration)], but restricted to `scope`.
   NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
-
-  /// Lists a user's access tokens.
-  ///
-  /// @param user empty for the caller
-  List<AccessTokenStatus> accessTokens(String user) throws SkerryException;
-
-  /// Revokes an access token. Clients that use it lose access within a minute.
-  ///
-  /// @param user the token's user; empty for the caller
-  /// @param tokenId see [AccessTokenStatus#id]
-  void revokeAccessToken(String user, String tokenId) throws SkerryException;
 
   /// Starts moving a storage node's data to other nodes. The node keeps serving in the meantime.
   ///

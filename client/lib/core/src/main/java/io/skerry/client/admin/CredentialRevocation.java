@@ -2,7 +2,7 @@ package io.skerry.client.admin;
 
 import java.util.List;
 
-/// The result of [Credentials#revoke].
+/// The result of [Credentials#revoke]. The lists are empty if the first response was lost.
 ///
 /// @param revoked the named credential, followed by the tokens and keys that were created from it
 /// @param invitations the holders of the unused join tokens that were cancelled, as `ROLE/NAME`

@@ -1,7 +1,6 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.Spelling;
 import io.skerry.transport.net.HostPort;
@@ -43,7 +42,13 @@ public record Invitation(
     newGroups = List.copyOf(newGroups);
   }
 
-  static Invitation create(ClusterAdmin cluster, String name, List<String> groups, Duration ttl)
+  /// Creates the join token once the user exists.
+  interface TokenSource {
+    String create() throws SkerryException;
+  }
+
+  static Invitation create(
+      ClusterAdmin cluster, String name, List<String> groups, Duration ttl, TokenSource tokens)
       throws SkerryException {
     Optional<UserAccount> existing = cluster.findUser(name);
     UserAccount before =
@@ -64,7 +69,7 @@ public record Invitation(
               name, Stream.concat(before.groups().stream(), added.stream()).toList());
     }
     Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
-    String token = cluster.createJoinToken(Role.USER, name, "", "", ttl);
+    String token = tokens.create();
     return new Invitation(user, existing.isEmpty(), added, created, token, expires);
   }
 

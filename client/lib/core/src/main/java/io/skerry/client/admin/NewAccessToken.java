@@ -6,7 +6,7 @@ import io.skerry.proto.types.Secret;
 ///
 /// @param text the secret to pass to `TokenLogin`; it cannot be retrieved again
 /// @param status the token's public attributes
-public record NewAccessToken(String text, AccessTokenStatus status) implements Secret {
+public record NewAccessToken(String text, CredentialStatus status) implements Secret {
   @Override
   public String toString() {
     return "NewAccessToken[" + status + ']';

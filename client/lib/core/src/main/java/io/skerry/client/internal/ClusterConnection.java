@@ -25,6 +25,7 @@ import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.client.internal.transport.CertificateRenewal;
 import io.skerry.client.internal.transport.ChannelPool;
+import io.skerry.client.s3.Gateway;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
@@ -51,12 +52,20 @@ public final class ClusterConnection implements Skerry {
   private final MetadataCalls calls;
   private final DataContext data;
 
-  private ClusterConnection(ClientConfig config) {
+  /// The client of a gateway, whose event loops and memory a client for one of its keys shares.
+  private record Parent(ClusterConnection client, Supplier<MutualTls> certificates) {}
+
+  private ClusterConnection(ClientConfig config, Optional<Parent> parent) {
     diskCache = config.contentCache().map(DiskBlockCache::open);
-    channels = new ChannelPool(config.tls());
+    channels =
+        parent
+            .map(it -> new ChannelPool(config.tls(), it.client().channels))
+            .orElseGet(() -> new ChannelPool(config.tls()));
     login = config.login();
     identity = identity(config, channels);
-    renewal = certificates(login, identity).map(source -> new CertificateRenewal(channels, source));
+    renewal =
+        certificates(login, identity, parent)
+            .map(source -> new CertificateRenewal(channels, source));
     MetadataRouter router =
         new MetadataRouter(
             channels,
@@ -76,22 +85,43 @@ public final class ClusterConnection implements Skerry {
     ContentCalls content = new ContentCalls(calls, allocationReleaser, config.site());
     openFiles = new OpenFileLeaseRenewer(content);
     router.setHandleSource(openFiles::newestHandle);
-    data =
-        new DataContext(
-            content,
-            openFiles,
-            new PreallocatedFiles(content, allocationReleaser),
-            allocationReleaser,
-            nodes,
-            new MemoryBudget(config.memoryBytes()),
-            new ArrayPool(config.memoryBytes() / 4),
-            new ArrayPool(config.memoryBytes() / 8),
-            diskCache,
-            MemoryBlockCache.of(config.blockCacheBytes()),
-            config.parallelism(),
-            config.callTimeout(),
-            router.outages());
-    files = new RemoteFileSystem(calls, cluster, data);
+    data = dataContext(config, content, parent.map(it -> it.client().data));
+    files = new RemoteFileSystem(calls, cluster, data, () -> gateway(config));
+  }
+
+  private DataContext dataContext(
+      ClientConfig config, ContentCalls content, Optional<DataContext> shared) {
+    long bytes = config.memoryBytes();
+    return new DataContext(
+        content,
+        openFiles,
+        new PreallocatedFiles(content, allocationReleaser),
+        allocationReleaser,
+        nodes,
+        shared.map(DataContext::budget).orElseGet(() -> new MemoryBudget(bytes)),
+        shared.map(DataContext::frames).orElseGet(() -> new ArrayPool(bytes / 4)),
+        shared.map(DataContext::ranges).orElseGet(() -> new ArrayPool(bytes / 8)),
+        diskCache,
+        MemoryBlockCache.of(config.blockCacheBytes()),
+        config.parallelism(),
+        config.callTimeout(),
+        calls.router().outages());
+  }
+
+  private Gateway gateway(ClientConfig config) {
+    return new RemoteGateway(
+        calls,
+        channels,
+        certificates -> {
+          ClientConfig forKey =
+              ClientConfig.of(config.cluster(), calls.router().servers(), certificates.get())
+                  .withoutCaches()
+                  .withSite(config.site())
+                  .withCallTimeout(config.callTimeout())
+                  .withParallelism(config.parallelism())
+                  .withLeaderHints(config.leaderHints());
+          return new ClusterConnection(forKey, Optional.of(new Parent(this, certificates)));
+        });
   }
 
   private static Optional<CaRotationFollower> identity(ClientConfig config, ChannelPool channels) {
@@ -112,7 +142,10 @@ public final class ClusterConnection implements Skerry {
   }
 
   private static Optional<Supplier<MutualTls>> certificates(
-      Optional<TokenLogin> login, Optional<CaRotationFollower> identity) {
+      Optional<TokenLogin> login, Optional<CaRotationFollower> identity, Optional<Parent> parent) {
+    if (parent.isPresent()) {
+      return parent.map(Parent::certificates);
+    }
     return login.isPresent()
         ? Optional.of(login.get()::renewIfDue)
         : identity.map(it -> it::refresh);
@@ -189,7 +222,7 @@ public final class ClusterConnection implements Skerry {
   public static final class Provider implements SkerryProvider {
     @Override
     public Skerry connect(ClientConfig config) {
-      return new ClusterConnection(config);
+      return new ClusterConnection(config, Optional.empty());
     }
   }
 }

@@ -59,6 +59,7 @@ import io.skerry.client.internal.write.FileBatch;
 import io.skerry.client.internal.write.RemoteWriteDelegation;
 import io.skerry.client.internal.write.StagedWriter;
 import io.skerry.client.internal.write.WriterStream;
+import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.rpc.CloneFileRequest;
@@ -97,6 +98,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /// Implements the file API: parses paths, sends namespace operations to the metadata servers and
 /// opens readers and writers. No server stores "/"; it is built from the list of namespaces.
@@ -114,8 +116,11 @@ final class RemoteFileSystem implements FileSystem {
   private final DataContext data;
   private final FileAttributes attributes;
   private final FileLocks locks;
+  private final Supplier<Gateway> gateway;
 
-  RemoteFileSystem(MetadataCalls calls, ClusterAdmin admin, DataContext data) {
+  RemoteFileSystem(
+      MetadataCalls calls, ClusterAdmin admin, DataContext data, Supplier<Gateway> gateway) {
+    this.gateway = gateway;
     this.calls = calls;
     this.admin = admin;
     this.data = data;
@@ -126,7 +131,8 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileSystem impersonate(PosixUser user) {
     MetadataCalls impersonated = calls.impersonate(user);
-    return new RemoteFileSystem(impersonated, admin, data.with(data.calls().with(impersonated)));
+    return new RemoteFileSystem(
+        impersonated, admin, data.with(data.calls().with(impersonated)), gateway);
   }
 
   @Override
@@ -727,6 +733,9 @@ final class RemoteFileSystem implements FileSystem {
       WriteDelegation.Source source =
           (path, onRecall) -> new RemoteWriteDelegation(data, calls, locks, path, onRecall);
       return type.cast(source);
+    }
+    if (type == Gateway.class) {
+      return type.cast(gateway.get());
     }
     if (type != CachedFiles.class) {
       throw new IllegalArgumentException("unsupported extension " + type.getName());

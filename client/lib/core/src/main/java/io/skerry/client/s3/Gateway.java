@@ -1,29 +1,34 @@
 package io.skerry.client.s3;
 
-import java.util.function.Supplier;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.BucketNamespace;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// The calls of a client that has the gateway role. The role has no file access: it exchanges the
 /// signatures of S3 requests for clients that act with the signers' keys. Obtained from
 /// `FileSystem.extension`. Thread-safe.
 public interface Gateway {
   /// The namespace whose top-level directories and symbolic links are the buckets.
-  String NAMESPACE = "s3";
+  String NAMESPACE = BucketNamespace.NAME;
 
   /// The extended attribute of a bucket's directory that holds its CORS rules.
-  String CORS_ATTRIBUTE = "user.s3.cors";
+  String CORS_ATTRIBUTE = BucketNamespace.CORS_ATTRIBUTE;
 
-  /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints.
+  /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints, and
+  /// creates [#NAMESPACE] if it does not exist.
+  ///
+  /// @throws SkerryException NOT_PERMITTED if the root of an existing namespace is not sticky
   void register(String endpoint) throws SkerryException;
 
   /// Has the root leader verify a signature.
   ///
   /// @throws SkerryException NOT_FOUND if the key is unknown, revoked or expired; TOKEN_REFUSED if
-  ///   the signature does not match
+  ///   the signature does not match; INVALID_ARGUMENT if the scope is malformed or for another
+  ///   service, or if the signed request cannot have been valid within a day of now
   Login authenticate(Proof proof) throws SkerryException;
 
   /// Creates a client that acts with an authenticated key and caches no metadata. It shares this
@@ -39,7 +44,8 @@ public interface Gateway {
   /// Returns all buckets in name order, regardless of who may use them.
   List<Entry> listBuckets() throws SkerryException;
 
-  /// Returns the value of [#CORS_ATTRIBUTE] for requests without credentials; empty if there is none.
+  /// Returns the value of [#CORS_ATTRIBUTE] for requests without credentials; empty if there is
+  /// none.
   String cors(Entry bucket) throws SkerryException;
 
   /// A signed request.

@@ -4,6 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.types.LocalHost;
 import io.skerry.sync.Backlog;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Direction;
@@ -24,7 +25,6 @@ import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -169,21 +169,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
 
   /// Returns the device name of a folder's last run, or else the host name.
   public static String defaultDevice(Path folder, ProcessEnvironment user) throws IOException {
-    return lastSettings(folder, user).map(FolderSettings::device).orElseGet(FolderSync::hostName);
-  }
-
-  /// Prefers the kernel's name, because a DNS lookup can block while offline.
-  private static String hostName() {
-    Path kernel = Path.of("/proc/sys/kernel/hostname");
-    try {
-      String name =
-          Files.exists(kernel)
-              ? String.join("", Files.readAllLines(kernel))
-              : InetAddress.getLocalHost().getHostName();
-      return name.replaceFirst("\\..*", "");
-    } catch (IOException e) {
-      return "localhost";
-    }
+    return lastSettings(folder, user).map(FolderSettings::device).orElseGet(LocalHost::name);
   }
 
   private <T extends Closeable> T own(T resource) {

@@ -1,18 +1,19 @@
 package io.skerry.cli.admin.token;
 
+import io.skerry.cli.admin.credential.CredentialOptions;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.json.Json;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,11 +30,12 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create operator oncall",
+      "  skerry --as admin token create gateway s3",
       "  skerry --as admin token create storage s9 --site b --rack r2",
       "  skerry --as admin token create metadata m4 --site b",
       "  skerry --as admin token create worker w2 --site b --ttl 15m",
       "  SKERRY_TOKEN=$(skerry token create access --ttl 8h) backup.sh",
-      "  skerry token create access --read-only --namespace photos --note gallery"
+      "  skerry token create access --read-only --path /photos --note gallery"
     })
 public final class TokenCreate extends Subcommand {
   private static final Duration JOIN_TTL = Duration.ofHours(1);
@@ -44,19 +46,21 @@ public final class TokenCreate extends Subcommand {
 
   private record JoinResult(String token) {}
 
-  private record AccessResult(String token, AccessTokenStatus status) {}
+  private record AccessResult(String token, CredentialStatus status) {}
 
   @Parameters(
       index = "0",
       paramLabel = "ROLE",
-      description = "metadata, storage, worker, user, operator (read-only), admin or access.")
+      description =
+          "metadata, storage, worker, user, operator (read-only), gateway, admin or access.")
   private String role = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "NAME",
-      description = "Name of the server or user (default for access tokens: the current user).")
+      description =
+          "Name of the server, gateway or user (default for access tokens: the current user).")
   private String name = "";
 
   @Option(names = "--rack", paramLabel = "RACK", description = "Rack of a server (default: r1).")
@@ -68,20 +72,7 @@ public final class TokenCreate extends Subcommand {
       description = "Token lifetime (default: 1h, or 1d for access tokens).")
   private Optional<String> lifetime = Optional.empty();
 
-  @Option(
-      names = "--note",
-      paramLabel = "TEXT",
-      description = "Description to store with the access token.")
-  private String note = "";
-
-  @Option(names = "--read-only", description = "Restrict the access token to reads.")
-  private boolean readOnly;
-
-  @Option(
-      names = "--namespace",
-      paramLabel = "NAME",
-      description = "Restrict the access token to files in this namespace.")
-  private String namespace = "";
+  @Mixin private final CredentialOptions options = new CredentialOptions();
 
   @Option(
       names = "--rejoin",
@@ -96,25 +87,31 @@ public final class TokenCreate extends Subcommand {
     if (role.equals(ACCESS)) {
       return createAccessToken(ttl(ACCESS_TTL, MAX_ACCESS_TTL));
     }
-    if (readOnly || !namespace.isEmpty()) {
-      throw CommandException.usage("--read-only and --namespace apply only to access tokens");
-    }
     Role requested =
         Role.parse(role)
             .filter(it -> it != Role.MIRROR)
             .orElseThrow(
                 () ->
                     CommandException.usage(
-                        "role must be metadata, storage, worker, user, operator, admin or access,"
-                            + " not "
+                        "role must be metadata, storage, worker, user, operator, gateway, admin"
+                            + " or access, not "
                             + role));
     if (name.isEmpty()) {
       throw CommandException.usage("missing server or user name");
     }
     Duration ttl = ttl(JOIN_TTL, MAX_JOIN_TTL);
-    // For a server token, --site is the site of the new server, not of this client.
-    String site = requested.isServer() ? context().globals().site().orElse("a") : "";
-    String serverRack = requested.isServer() ? rack.orElse("r1") : "";
+    if (!requested.isServer()) {
+      return options.run(
+          context(),
+          (cluster, note, scope) ->
+              print(cluster.createDeviceToken(requested, name, note, ttl, scope)));
+    }
+    if (options.isPresent()) {
+      throw CommandException.usage("--note, --path and --read-only do not apply to servers");
+    }
+    // Here --site is the site of the new server, not of this client.
+    String site = context().globals().site().orElse("a");
+    String serverRack = rack.orElse("r1");
     return AdminRunner.run(
         context(),
         cluster -> {
@@ -122,8 +119,12 @@ public final class TokenCreate extends Subcommand {
               rejoin
                   ? cluster.createRejoinToken(requested, name, site, serverRack, ttl)
                   : cluster.createJoinToken(requested, name, site, serverRack, ttl);
-          printLine(json ? Json.text(new JoinResult(token)) : token);
+          print(token);
         });
+  }
+
+  private void print(String joinToken) throws IOException {
+    printLine(json ? Json.text(new JoinResult(joinToken)) : joinToken);
   }
 
   private Duration ttl(Duration defaultTtl, Duration maxTtl) {
@@ -136,10 +137,9 @@ public final class TokenCreate extends Subcommand {
   }
 
   private int createAccessToken(Duration ttl) throws IOException {
-    return AdminRunner.run(
+    return options.run(
         context(),
-        cluster -> {
-          TokenScope scope = new TokenScope(readOnly, namespace);
+        (cluster, note, scope) -> {
           NewAccessToken created = cluster.createAccessToken(name, note, ttl, scope);
           AccessResult result = new AccessResult(created.text(), created.status());
           printLine(json ? Json.text(result) : created.text());

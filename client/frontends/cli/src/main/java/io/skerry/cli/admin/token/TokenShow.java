@@ -1,10 +1,12 @@
 package io.skerry.cli.admin.token;
 
+import io.skerry.cli.admin.credential.CredentialList;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Table;
-import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.proto.types.CredentialKind;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,8 +38,8 @@ public final class TokenShow extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
 
     // Do not echo the argument: the user may have passed the secret by mistake.
-    AccessTokenStatus token =
-        cluster.accessTokens(user).stream()
+    CredentialStatus token =
+        cluster.credentials().list(CredentialKind.TOKEN, user).stream()
             .filter(candidate -> candidate.id().equals(id))
             .findFirst()
             .orElseThrow(
@@ -51,7 +53,7 @@ public final class TokenShow extends AdminCommand {
     new Table("token:", token.id())
         .row("user:", token.user())
         .row("created:", token.created())
-        .row("expires:", token.expires())
+        .row("expires:", CredentialList.expiry(token))
         .row("scope:", token.scope())
         .row("note:", token.note())
         .print(terminal());

@@ -1,16 +1,16 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.admin.credential.CredentialOptions;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Invitation;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
             + " so send it privately; skerry user revoke cancels it.",
     footer = {
       "  skerry --as admin user invite carol --groups team",
-      "  skerry --as admin user invite dave --ttl 14d"
+      "  skerry --as admin user invite dave --ttl 14d",
+      "  skerry --as admin user invite dave --path /team/slides --read-only --note kiosk"
     })
 public final class UserInvite extends Subcommand {
   private static final Duration MAX_TTL = Duration.ofDays(30);
@@ -48,6 +49,8 @@ public final class UserInvite extends Subcommand {
       description = "Lifetime of the invitation, at most 30d (default: 7d).")
   private String lifetime = "7d";
 
+  @Mixin private final CredentialOptions options = new CredentialOptions();
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -58,11 +61,11 @@ public final class UserInvite extends Subcommand {
       throw CommandException.usage(
           "--ttl must be between 1m and " + Quantity.formatDuration(MAX_TTL));
     }
-    return AdminRunner.run(context(), cluster -> invite(cluster, ttl));
+    return options.run(
+        context(), (cluster, note, scope) -> print(cluster.invite(name, groups, note, ttl, scope)));
   }
 
-  private void invite(ClusterAdmin cluster, Duration ttl) throws IOException {
-    Invitation invitation = cluster.invite(name, groups, ttl);
+  private void print(Invitation invitation) throws IOException {
     if (invitation.newUser()) {
       terminal().note("created user " + name);
     }

@@ -1,7 +1,6 @@
 package io.skerry.client.internal.admin;
 
 import io.grpc.MethodDescriptor;
-import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
@@ -25,10 +24,7 @@ import io.skerry.client.admin.UserGroup;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.health.Subject;
-import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
-import io.skerry.proto.rpc.CreateAccessTokenReply;
-import io.skerry.proto.rpc.CreateAccessTokenRequest;
 import io.skerry.proto.rpc.CreateGroupRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
@@ -42,7 +38,6 @@ import io.skerry.proto.rpc.FinalizeUpgradeRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.InspectNamespaceRequest;
-import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.ListGroupsRequest;
 import io.skerry.proto.rpc.ListJobsRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
@@ -51,7 +46,6 @@ import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
 import io.skerry.proto.rpc.RenewCertificateRequest;
-import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.SetImpersonationRequest;
@@ -67,6 +61,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
@@ -341,6 +336,16 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
+  public String createDeviceToken(
+      Role role, String name, String note, Duration ttl, TokenScope scope) throws SkerryException {
+    return createToken(
+        tokenRequest(role, name, "", "", ttl)
+            .setRequireNewServer(true)
+            .setNote(note)
+            .setScope(ScopeMessages.message(scope)));
+  }
+
+  @Override
   public String createRejoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException {
     return createToken(tokenRequest(role, name, site, rack, ttl));
@@ -365,32 +370,7 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException {
-    int ttlSeconds = Math.toIntExact(ttl.toSeconds());
-    var request =
-        CreateAccessTokenRequest.newBuilder()
-            .setUser(user)
-            .setNote(note)
-            .setTtlSeconds(ttlSeconds)
-            .setReadOnly(scope.readOnly())
-            .setNamespace(scope.namespace());
-    CreateAccessTokenReply reply =
-        calls.administer(
-            AccessTokenServiceGrpc.getCreateAccessTokenMethod(), id -> request.setId(id).build());
-    return new NewAccessToken(reply.getToken(), ClusterMapper.accessToken(reply.getInfo()));
-  }
-
-  @Override
-  public List<AccessTokenStatus> accessTokens(String user) throws SkerryException {
-    var request = ListAccessTokensRequest.newBuilder().setUser(user).build();
-    var reply = calls.queryCluster(AccessTokenServiceGrpc.getListAccessTokensMethod(), request);
-    return reply.getTokensList().stream().map(ClusterMapper::accessToken).toList();
-  }
-
-  @Override
-  public void revokeAccessToken(String user, String tokenId) throws SkerryException {
-    var request = RevokeAccessTokenRequest.newBuilder().setUser(user).setTokenId(tokenId);
-    calls.administer(
-        AccessTokenServiceGrpc.getRevokeAccessTokenMethod(), id -> request.setId(id).build());
+    return new CredentialCalls(calls).createAccessToken(user, note, ttl, scope);
   }
 
   @Override

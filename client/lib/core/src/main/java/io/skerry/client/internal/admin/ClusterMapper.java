@@ -1,6 +1,5 @@
 package io.skerry.client.internal.admin;
 
-import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.ClusterDescription.MetadataGroup;
 import io.skerry.client.admin.ClusterDescription.Node;
@@ -13,7 +12,6 @@ import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.HealthNotice;
-import io.skerry.proto.rpc.AccessTokenInfo;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.CallTotals;
 import io.skerry.proto.rpc.DescribeClusterReply;
@@ -30,7 +28,6 @@ import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.HealthMessages;
 import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
@@ -199,16 +196,6 @@ final class ClusterMapper {
         user.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
             .toList());
-  }
-
-  static AccessTokenStatus accessToken(AccessTokenInfo token) {
-    return new AccessTokenStatus(
-        token.getId(),
-        token.getUser(),
-        token.getNote(),
-        Instant.ofEpochMilli(token.getCreatedAtMillis()),
-        Instant.ofEpochMilli(token.getExpiresAtMillis()),
-        new TokenScope(token.getReadOnly(), token.getNamespace()));
   }
 
   static UpgradeStatus upgrade(UpgradeReply reply) {

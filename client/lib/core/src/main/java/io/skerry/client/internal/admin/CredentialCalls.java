@@ -3,6 +3,7 @@ package io.skerry.client.internal.admin;
 import io.skerry.client.admin.CredentialRevocation;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
+import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
@@ -44,6 +45,12 @@ final class CredentialCalls implements Credentials {
         status(reply.getInfo()));
   }
 
+  NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    CreateCredentialReply reply = create(CredentialKind.TOKEN, user, note, ttl, scope);
+    return new NewAccessToken(reply.getSecret(), status(reply.getInfo()));
+  }
+
   private CreateCredentialReply create(
       CredentialKind kind, String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException {
@@ -71,12 +78,12 @@ final class CredentialCalls implements Credentials {
       throws SkerryException {
     request.setKind(WireEnum.CREDENTIAL_KIND.encode(kind));
     List<CredentialStatus> all = new ArrayList<>();
+    ListCredentialsReply page;
     do {
-      ListCredentialsReply page =
-          calls.queryCluster(CredentialServiceGrpc.getListCredentialsMethod(), request.build());
+      page = calls.queryCluster(CredentialServiceGrpc.getListCredentialsMethod(), request.build());
       all.addAll(statuses(page.getCredentialsList()));
-      request.setPage(page.getNextPage());
-    } while (!request.getPage().isEmpty());
+      page.getCredentialsList().forEach(request::setAfter);
+    } while (page.getMore());
     all.sort(Comparator.comparing(CredentialStatus::user).thenComparing(CredentialStatus::created));
     return List.copyOf(all);
   }

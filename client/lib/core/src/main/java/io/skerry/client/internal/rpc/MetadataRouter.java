@@ -293,6 +293,11 @@ public final class MetadataRouter {
     return Optional.ofNullable(lastResponseNanos.get(scope));
   }
 
+  /// Returns the addresses of the known metadata servers.
+  public List<String> servers() {
+    return servers.all();
+  }
+
   /// Returns the addresses of the known metadata servers at a site.
   public List<String> serversAt(String site) {
     return servers.atSite(site);

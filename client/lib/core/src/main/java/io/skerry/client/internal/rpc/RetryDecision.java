@@ -58,7 +58,7 @@ public record RetryDecision(
     Instant expiry = certificate.getNotAfter().toInstant();
     if ((code != ErrorCode.UNAUTHENTICATED && code != ErrorCode.UNAVAILABLE)
         || expiry.isAfter(Instant.now())
-        || PeerIdentity.token(certificate).isPresent()
+        || PeerIdentity.credential(certificate).filter(it -> !it.isDevice()).isPresent()
         || PeerIdentity.of(certificate).filter(it -> !it.role().isServer()).isEmpty()) {
       return this;
     }

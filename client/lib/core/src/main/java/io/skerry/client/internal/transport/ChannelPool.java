@@ -55,11 +55,9 @@ public final class ChannelPool implements AutoCloseable {
 
   /// Dedicated event loops. gRPC's shared ones stay in a system call for a second after the last
   /// channel closes, which delays JVM exit by 0.3 s.
-  private final EventLoopGroup loops =
-      new MultiThreadIoEventLoopGroup(
-          Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
-          new DefaultThreadFactory("skerry-client", true),
-          Sockets.ioHandlerFactory());
+  private final EventLoopGroup loops;
+
+  private final boolean ownsLoops;
 
   private MutualTls tls;
   private final Map<Target, Connection> open = new HashMap<>();
@@ -76,6 +74,19 @@ public final class ChannelPool implements AutoCloseable {
 
   public ChannelPool(MutualTls tls) {
     this.tls = tls;
+    this.loops =
+        new MultiThreadIoEventLoopGroup(
+            Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
+            new DefaultThreadFactory("skerry-client", true),
+            Sockets.ioHandlerFactory());
+    this.ownsLoops = true;
+  }
+
+  /// Creates a pool that uses the event loops of another, which must be closed last.
+  public ChannelPool(MutualTls tls, ChannelPool owner) {
+    this.tls = tls;
+    this.loops = owner.loops;
+    this.ownsLoops = false;
   }
 
   /// Returns a connection that accepts any metadata server at this host:port.
@@ -202,9 +213,11 @@ public final class ChannelPool implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    loops
-        .shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(CLOSE_MILLIS);
+    if (ownsLoops) {
+      loops
+          .shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
+          .awaitUninterruptibly(CLOSE_MILLIS);
+    }
   }
 
   /// Detaches calls from the current gRPC context. An application may call from its own gRPC

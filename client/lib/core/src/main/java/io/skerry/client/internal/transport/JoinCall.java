@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.LocalHost;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
@@ -61,7 +62,7 @@ public final class JoinCall {
     this.method = JoinServiceGrpc.getJoinMethod();
     this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
     this.key = key;
-    this.request = request().addAllHosts(hosts).build();
+    this.request = request().addAllHosts(hosts).setHostName(LocalHost.name()).build();
   }
 
   /// Creates a call that exchanges an access token.

@@ -1,0 +1,73 @@
+package io.skerry.cli.admin.credential;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.proto.types.CredentialKind;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Base of the commands that list one kind of credential.
+public abstract class CredentialList extends Subcommand {
+  private final CredentialKind kind;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "USER",
+      description =
+          "Owner (default: the current user). Only administrators can specify another user.")
+  private String user = "";
+
+  @Option(names = "--all", description = "List those of all users. Requires an administrator.")
+  private boolean all;
+
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  protected CredentialList(CredentialKind kind) {
+    this.kind = kind;
+  }
+
+  @Override
+  public final Integer call() throws IOException {
+    if (all && !user.isEmpty()) {
+      throw CommandException.usage("specify either a user or --all");
+    }
+    return AdminRunner.run(
+        context(),
+        cluster ->
+            print(
+                all
+                    ? cluster.credentials().listAll(kind)
+                    : cluster.credentials().list(kind, user)));
+  }
+
+  private void print(List<CredentialStatus> credentials) throws IOException {
+    if (json) {
+      terminal().json(credentials);
+      return;
+    }
+    boolean devices = kind == CredentialKind.DEVICE;
+    Table table = new Table("ID", "USER", "CREATED", devices ? "ROLE" : "EXPIRES", "SCOPE", "NOTE");
+    for (CredentialStatus it : credentials) {
+      table.row(
+          it.id(),
+          it.user(),
+          it.created(),
+          devices ? it.role() : expiry(it),
+          it.scope(),
+          devices && it.current() ? (it.note() + " (this device)").strip() : it.note());
+    }
+    table.print(terminal());
+  }
+
+  /// Formats the expiry of a credential.
+  public static String expiry(CredentialStatus credential) {
+    return credential.expires().map(Instant::toString).orElse("never");
+  }
+}

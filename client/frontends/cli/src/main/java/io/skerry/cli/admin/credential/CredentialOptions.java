@@ -1,0 +1,55 @@
+package io.skerry.cli.admin.credential;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.Credentials;
+import io.skerry.proto.types.TokenScope;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/// The options that describe and limit a new credential.
+public final class CredentialOptions {
+  @Option(names = "--note", paramLabel = "TEXT", description = "Description to show in listings.")
+  private String note = "";
+
+  @Option(names = "--read-only", description = "Allow only reads.")
+  private boolean readOnly;
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      description = "Allow only this namespace or directory.")
+  private Optional<String> path = Optional.empty();
+
+  /// An action that creates a credential.
+  public interface Action {
+    void run(ClusterAdmin cluster, String note, TokenScope scope) throws IOException;
+  }
+
+  /// Returns whether any of the options was given.
+  public boolean isPresent() {
+    return readOnly || path.isPresent() || !note.isEmpty();
+  }
+
+  /// Connects, resolves the path and runs the action.
+  public int run(CommandContext context, Action action) throws IOException {
+    Optional<RemotePath> directory = path.map(RemotePath::parse);
+    String text = directory.map(RemotePath::path).orElse("/");
+    return AdminRunner.run(
+        context,
+        directory.stream().toList(),
+        skerry -> {
+          TokenScope scope = Credentials.scopeOf(skerry.files(), text, readOnly);
+          // A scope has only the directory's inode ID, which means little in a listing.
+          boolean describe = note.isEmpty() && scope.directory() != 0;
+          action.run(skerry.cluster(), describe ? abbreviate(text) : note, scope);
+        });
+  }
+
+  private static String abbreviate(String path) {
+    return path.replaceAll("\\p{Cc}", "?").replaceFirst("^.{4,}(.{96})$", "...$1");
+  }
+}

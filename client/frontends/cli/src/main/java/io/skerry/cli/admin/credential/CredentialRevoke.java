@@ -1,0 +1,54 @@
+package io.skerry.cli.admin.credential;
+
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.CredentialRevocation;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.proto.types.CredentialKind;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Base of the commands that revoke one kind of credential.
+public abstract class CredentialRevoke extends AdminCommand {
+  private final CredentialKind kind;
+
+  @Parameters(
+      paramLabel = "ID",
+      description =
+          "ID from the list command. Only administrators can revoke those of other users.")
+  private String id = "";
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  protected CredentialRevoke(CredentialKind kind) {
+    this.kind = kind;
+  }
+
+  @Override
+  protected final void run(ClusterAdmin cluster) throws IOException {
+    CredentialRevocation result = cluster.credentials().revoke(kind, id);
+    if (json) {
+      terminal().json(result);
+      return;
+    }
+    printLine("revoked " + id);
+    for (CredentialStatus created : result.revoked()) {
+      if (!created.id().equals(id)) {
+        printLine("revoked " + describe(created));
+      }
+    }
+    for (String holder : result.invitations()) {
+      printLine("cancelled the join token for " + holder);
+    }
+    for (CredentialStatus device : result.invitedDevices()) {
+      terminal().note(describe(device) + " joined by its invitation and remains valid");
+    }
+  }
+
+  private static String describe(CredentialStatus it) {
+    String note = it.note().isEmpty() ? "" : " (" + it.note() + ')';
+    return it.kind().noun() + ' ' + it.id() + " of " + it.user() + note;
+  }
+}

@@ -1,0 +1,84 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.rules.cluster.MacSecrets;
+import io.skerry.metadata.rules.cluster.MasterKeys;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Stores a new access token or S3 key and deletes the user's expired ones. Only administrators may
+/// create them for other users. Outcome: a token's MAC secret version, or a key's number.
+public record CreateCredential(Caller caller, Credential credential) implements ClientCommand {
+  /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
+  /// for a week.
+  static final int MAX_TOKENS = 4_000;
+
+  /// Lower, because every metadata server holds all keys in memory.
+  static final int MAX_S3_KEYS = 1_000;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    User user =
+        state
+            .get(User.key(credential.name()))
+            .orElseThrow(() -> RejectedException.notFound("No such user: " + credential.name()));
+    if (caller.uid() != user.uid()) {
+      Permissions.requireSuperuser(caller);
+    }
+    if (!credential.isValidAt(credential.createdAtMillis())) {
+      throw RejectedException.invalid("The TTL must be positive");
+    }
+    CredentialRules.requireValid(state, caller, credential.terms());
+    long result =
+        switch (credential.detail()) {
+          case Credential.AccessToken token -> {
+            requireBelowLimit(state, MAX_TOKENS, "token");
+            MacSecrets.requireNotRetired(state, token.macVersion());
+            yield token.macVersion();
+          }
+          case Credential.S3Key key -> {
+            requireBelowLimit(state, MAX_S3_KEYS, "s3 key");
+            MasterKeys.requireCurrent(state, key.secret());
+            yield credential.number();
+          }
+          case Credential.Device _ ->
+              throw RejectedException.invalid("A device needs a join token");
+        };
+    state.put(credential);
+    return Outcome.done(result);
+  }
+
+  private void requireBelowLimit(Overlay state, int limit, String command)
+      throws RejectedException {
+    int valid = 0;
+    for (Credential other :
+        state.scan(Credential.of(credential.kind(), credential.name()), 2 * limit)) {
+      if (other.isValidAt(credential.createdAtMillis())) {
+        valid++;
+      } else {
+        state.delete(other.key());
+      }
+    }
+    if (valid >= limit) {
+      throw new RejectedException(
+          ErrorCode.QUOTA_EXCEEDED,
+          "%s has %d %ss, which is the limit; revoke some (see skerry %s list) or use a shorter TTL"
+              .formatted(credential.name(), valid, credential.kind().noun(), command));
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.account.RevokedCredential;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Logic shared by the commands that create and revoke credentials.
+public final class CredentialRules {
+  /// Maximum lifetime of a certificate issued for an access token or an S3 key.
+  public static final Duration MAX_CERTIFICATE_TTL = Duration.ofHours(1);
+
+  /// For clock skew and for the one-second precision of certificate expiry.
+  private static final Duration MARGIN = Duration.ofMinutes(10);
+
+  private static final int MAX_SWEPT = 100;
+  private static final int MAX_NOTE_LENGTH = 200;
+
+  private CredentialRules() {}
+
+  /// Returns whether a description is safe to store and to print on a terminal.
+  public static boolean isValidNote(String note) {
+    return note.length() <= MAX_NOTE_LENGTH && note.chars().noneMatch(Character::isISOControl);
+  }
+
+  /// Validates the terms of a new credential or join token.
+  static void requireValid(Overlay state, Caller caller, CredentialTerms terms)
+      throws RejectedException {
+    if (!isValidNote(terms.note())) {
+      throw RejectedException.invalid(
+          "A note is limited to one line of " + MAX_NOTE_LENGTH + " characters");
+    }
+    TokenScope scope = terms.scope();
+    if (scope.directory() < 0
+        || scope.directory() > InodeId.MAX_NUMBER
+        || (scope.directory() != 0 && scope.namespace().isEmpty())) {
+      throw RejectedException.invalid(
+          "A credential can be limited only to a directory of a namespace, not of a snapshot");
+    }
+    if (!scope.namespace().isEmpty()
+        && state.scanAll(Namespace.all()).stream().noneMatch(it -> scope.covers(it.name()))) {
+      throw RejectedException.notFound("No such namespace: " + scope.namespace());
+    }
+    if (requireDevice(state, caller, terms.createdBy())
+        .filter(creator -> !creator.terms().scope().includes(scope))
+        .isPresent()) {
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED,
+          "this device is limited, and its tokens and keys need the same limits; see: skerry"
+              + " device list");
+    }
+  }
+
+  /// Returns the caller's device, if it has one. Fails if that was revoked during the request, so
+  /// that nothing escapes a revocation and two administrators cannot revoke each other.
+  static Optional<Credential> requireDevice(Overlay state, Caller caller, String id)
+      throws RejectedException {
+    if (id.isEmpty()) {
+      return Optional.empty();
+    }
+    String user = caller.principal().substring(caller.principal().indexOf('/') + 1);
+    return Optional.of(
+        state
+            .get(Credential.key(CredentialKind.DEVICE, Role.USER, user, id))
+            .orElseThrow(() -> RejectedException.notPermitted("This device was revoked")));
+  }
+
+  /// Revokes one credential, and deletes old revocations whose certificates have all expired.
+  public static void revoke(Overlay state, Credential credential, long nowMillis) {
+    state.delete(credential.key());
+    for (RevokedCredential old : state.scan(RevokedCredential.all(), MAX_SWEPT)) {
+      if (old.untilMillis() > nowMillis) {
+        break;
+      }
+      state.delete(old.key());
+    }
+    Duration ttl =
+        credential.kind() == CredentialKind.DEVICE
+            ? Credential.Device.CERTIFICATE_TTL
+            : MAX_CERTIFICATE_TTL;
+    state.put(
+        new RevokedCredential(nowMillis, credential.id(), nowMillis + ttl.plus(MARGIN).toMillis()));
+  }
+}

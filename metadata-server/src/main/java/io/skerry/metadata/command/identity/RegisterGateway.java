@@ -1,0 +1,30 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.regex.Pattern;
+
+/// Records the URL of a gateway in the row of its device, so that revocation withdraws it.
+public record RegisterGateway(long nowMillis, RowKey<Credential> device, String endpoint)
+    implements Command {
+  /// Strict, because users paste the URL into configuration files and shells.
+  private static final Pattern URL =
+      Pattern.compile(
+          "https?://([\\w.-]{1,253}|\\[[0-9a-fA-F:.]{2,45}])(:\\d{1,5})?(/[\\w./-]{0,200})?");
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (!URL.matcher(endpoint).matches()) {
+      throw RejectedException.invalid(
+          "An endpoint must have the form http[s]://HOST[:PORT][/PATH]");
+    }
+    Credential gateway = state.require(device, ErrorCode.UNAUTHENTICATED);
+    state.put(gateway.withDetail(new Credential.Device(endpoint, nowMillis)));
+    return Outcome.done();
+  }
+}

@@ -1,0 +1,18 @@
+package io.skerry.metadata.model.account;
+
+import io.skerry.proto.types.TokenScope;
+
+/// What the creator of a credential or a join token chose.
+///
+/// @param note a description for listings
+/// @param scope the subset of the user's permissions that the credential grants
+/// @param createdBy ID of the creator's device; empty if it had none
+public record CredentialTerms(String note, TokenScope scope, String createdBy) {
+  /// No description, restriction or creator.
+  public static final CredentialTerms NONE = new CredentialTerms("", TokenScope.FULL, "");
+
+  /// Returns these terms, with a description if they have none.
+  public CredentialTerms withDefaultNote(String text) {
+    return note.isEmpty() ? new CredentialTerms(text, scope, createdBy) : this;
+  }
+}

@@ -1,0 +1,90 @@
+package io.skerry.metadata.query;
+
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.BucketNamespace;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads what a gateway may know without a user's signature: the top level of the bucket namespace
+/// and the CORS rules of buckets. Checks no file permissions.
+///
+/// @param namespace the ID of the bucket namespace
+public record ReadBuckets(int namespace) {
+  private static final int STICKY = 01000;
+
+  /// A directory, or a symbolic link whose target has no `.` or `..` component.
+  ///
+  /// @param path the directory that holds the objects, starting with its namespace
+  public record Bucket(Name name, Inode inode, List<Name> path) {}
+
+  /// @param last the last entry that was examined; empty on the last page
+  public record Page(List<Bucket> buckets, Optional<Name> last) {}
+
+  public Optional<Bucket> find(StateReader state, Name name) throws RejectedException {
+    requireStickyRoot(state);
+    return state.get(Dentry.key(namespace, InodeId.ROOT, name)).flatMap(it -> bucket(state, it));
+  }
+
+  /// @param limit the number of entries to examine
+  public Page list(StateReader state, Optional<Name> after, int limit) throws RejectedException {
+    requireStickyRoot(state);
+    List<Dentry> entries = state.scan(Dentry.after(namespace, InodeId.ROOT, after), limit);
+    return new Page(
+        entries.stream().flatMap(it -> bucket(state, it).stream()).toList(),
+        entries.size() < limit ? Optional.empty() : Optional.of(entries.getLast().name()));
+  }
+
+  /// Without the sticky bit, one user could replace the bucket of another. The check also keeps an
+  /// unrelated namespace of the same name from being served by accident.
+  private void requireStickyRoot(StateReader state) throws RejectedException {
+    Inode root = state.require(Inode.key(namespace, InodeId.ROOT), ErrorCode.NOT_FOUND);
+    if ((root.ownership().mode() & STICKY) == 0) {
+      throw RejectedException.notPermitted(
+          ("namespace %1$s is not set up for buckets; to serve its top-level directories as"
+                  + " buckets, run: skerry chmod 1777 /%1$s")
+              .formatted(BucketNamespace.NAME));
+    }
+  }
+
+  private static Optional<Bucket> bucket(StateReader state, Dentry entry) {
+    if (entry.type() != FileType.DIRECTORY && entry.type() != FileType.SYMBOLIC_LINK) {
+      return Optional.empty();
+    }
+    Inode inode = state.get(entry.childKey()).orElseThrow();
+    String target = inode.isDirectory() ? entry.name().value() : inode.linkTarget();
+    String absolute = target.startsWith("/") ? target : BucketNamespace.NAME + '/' + target;
+    List<String> parts =
+        Arrays.stream(absolute.split("/", -1)).filter(it -> !it.isEmpty()).toList();
+    return parts.isEmpty() || parts.stream().anyMatch(it -> Name.validate(it).isPresent())
+        ? Optional.empty()
+        : Optional.of(new Bucket(entry.name(), inode, parts.stream().map(Name::new).toList()));
+  }
+
+  /// Returns the CORS rules of a directory. Any user can point a bucket at any path, so the result
+  /// is empty for every failure and does not reveal whether the path exists.
+  public static byte[] cors(StateReader state, int namespace, List<Name> path) {
+    try {
+      FileTarget target = new FileTarget(namespace, InodeId.ROOT, path, /* follow= */ true);
+      if (!new Lookup(Caller.SERVICE, target).execute(state).isDirectory()) {
+        return new byte[0];
+      }
+      Optional<String> name = Optional.of(BucketNamespace.CORS_ATTRIBUTE);
+      return new ReadExtendedAttributes(Caller.SERVICE, target, name)
+          .execute(state)
+          .getFirst()
+          .value();
+    } catch (RejectedException e) {
+      return new byte[0];
+    }
+  }
+}

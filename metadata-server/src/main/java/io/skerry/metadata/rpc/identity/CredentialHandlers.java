@@ -1,0 +1,312 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.identity.CreateCredential;
+import io.skerry.metadata.command.identity.RevokeCredential;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.CreateCredentialReply;
+import io.skerry.proto.rpc.CreateCredentialRequest;
+import io.skerry.proto.rpc.CredentialInfo;
+import io.skerry.proto.rpc.CredentialServiceGrpc;
+import io.skerry.proto.rpc.ListCredentialsReply;
+import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.RevokeCredentialReply;
+import io.skerry.proto.rpc.RevokeCredentialRequest;
+import io.skerry.proto.rpc.WireCredentialKind;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.ScopeMessages;
+import io.skerry.proto.wire.WireEnum;
+import io.skerry.transport.security.AccessToken;
+import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.security.JoinToken;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/// gRPC handlers for access tokens, devices and S3 keys (ADR 0049). Only a device can create
+/// credentials, so a stolen token or key cannot be used to obtain others.
+public final class CredentialHandlers implements BindableService {
+  private static final Duration DEFAULT_TOKEN_TTL = Duration.ofDays(1);
+  private static final Duration MAX_TOKEN_TTL = Duration.ofDays(30);
+  private static final int PAGE_SIZE = 5_000;
+
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final AdvertisedServers servers;
+  private final CredentialIssuer issuer;
+  private final BucketNamespaceCreator buckets;
+  private final SecureRandom random = new SecureRandom();
+
+  public CredentialHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
+    this.servers = servers;
+    this.issuer = new CredentialIssuer(shared);
+    this.buckets = new BucketNamespaceCreator(shared);
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(CredentialServiceGrpc.getServiceDescriptor())
+        .unary(CredentialServiceGrpc.getCreateCredentialMethod(), this::create)
+        .unary(CredentialServiceGrpc.getListCredentialsMethod(), this::list)
+        .unary(CredentialServiceGrpc.getRevokeCredentialMethod(), this::revoke)
+        .build();
+  }
+
+  private CreateCredentialReply create(CreateCredentialRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    Caller caller = caller();
+    if (isShortLived()) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED,
+          "an access token cannot create tokens or keys; authenticate with a user certificate");
+    }
+    String user = user(request.getUser());
+    CreateCredentialReply reply =
+        switch (kind(request.getKind())) {
+          case TOKEN -> createToken(root, caller, user, request);
+          case S3_KEY -> createS3Key(root, caller, user, request);
+          case DEVICE -> throw RpcException.invalid("a device is created with a join token");
+        };
+    audit("CreateCredential", reply.getInfo());
+    return reply;
+  }
+
+  private CreateCredentialReply createToken(
+      GroupReplica root, Caller caller, String user, CreateCredentialRequest request) {
+    TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), request.getId());
+    String hash = HexFormat.of().formatHex(secret.hash());
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TOKEN_TTL);
+    if (ttl.compareTo(MAX_TOKEN_TTL) > 0) {
+      throw RpcException.invalid(
+          "the TTL of an access token must not exceed " + MAX_TOKEN_TTL.toDays() + " days");
+    }
+    var detail = new Credential.AccessToken(hash, secret.mac().version());
+    var command =
+        new CreateCredential(caller, row(Credential.idOf(hash), user, ttl, request, detail));
+    TokenSecret registered =
+        secret.registered(
+            mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
+    String id = Credential.idOf(HexFormat.of().formatHex(registered.hash()));
+    Credential stored = stored(root, CredentialKind.TOKEN, user, id);
+    JoinToken joinToken = servers.joinToken(registered.bytes());
+    issuer.recordToken(
+        IssuedCredential.Kind.ACCESS_TOKEN, Role.USER.label() + '/' + user, joinToken);
+    return CreateCredentialReply.newBuilder()
+        .setSecret(new AccessToken(user, joinToken).text())
+        .setInfo(info(stored))
+        .build();
+  }
+
+  private CreateCredentialReply createS3Key(
+      GroupReplica root, Caller caller, String user, CreateCredentialRequest request) {
+    var _ = buckets.createIfMissing(root);
+    RootGroupSnapshot rows = resolver.snapshot();
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), Duration.ZERO);
+    var detail = new Credential.S3Key(keys.newS3Secret(rows.macSecrets(), rows.masterVersion()));
+    Credential key = row(Credential.accessKeyId(random.nextLong()), user, ttl, request, detail);
+    long number =
+        mutations.submit(root, caller, request.getId(), new CreateCredential(caller, key)).id();
+    Credential stored = stored(root, CredentialKind.S3_KEY, user, Credential.accessKeyId(number));
+    return CreateCredentialReply.newBuilder()
+        .setSecret(keys.s3Secret(stored.wrappedSecret()))
+        .setInfo(info(stored))
+        .setEndpoint(rows.gatewayEndpoint())
+        .build();
+  }
+
+  private Credential row(
+      String id,
+      String user,
+      Duration ttl,
+      CreateCredentialRequest request,
+      Credential.Detail detail) {
+    long now = mutations.nowMillis();
+    CredentialTerms terms =
+        new CredentialTerms(
+            request.getNote(), ScopeMessages.scope(request.getScope()), RequestResolver.deviceId());
+    long expires = ttl.isZero() ? Credential.NEVER : now + ttl.toMillis();
+    return new Credential(id, Role.USER, user, now, expires, terms, detail);
+  }
+
+  /// Reads a new credential back: on a retry, the row from the first attempt is authoritative.
+  private Credential stored(GroupReplica root, CredentialKind kind, String user, String id) {
+    return calls
+        .readApplied(root, view -> view.get(Credential.key(kind, Role.USER, user, id)))
+        .orElseThrow(() -> RpcException.stale("the " + kind.noun() + " was revoked concurrently"));
+  }
+
+  private ListCredentialsReply list(ListCredentialsRequest request) {
+    GroupReplica root = resolver.root();
+    var _ = caller();
+    CredentialKind kind = kind(request.getKind());
+    if (request.getAllUsers()) {
+      resolver.requireAdmin();
+    }
+    RowRange<Credential> all =
+        request.getAllUsers() ? Credential.of(kind) : Credential.of(kind, user(request.getUser()));
+    RowRange<Credential> rest = request.hasAfter() ? after(all, kind, request.getAfter()) : all;
+    long now = mutations.nowMillis();
+    List<Credential> found =
+        calls.scan(root, view -> view.scanAll(rest)).stream()
+            .filter(row -> row.isValidAt(now) && isVisible(row))
+            .toList();
+    return ListCredentialsReply.newBuilder()
+        .addAllCredentials(found.stream().limit(PAGE_SIZE).map(CredentialHandlers::info).toList())
+        .setMore(found.size() > PAGE_SIZE)
+        .build();
+  }
+
+  private static RowRange<Credential> after(
+      RowRange<Credential> range, CredentialKind kind, CredentialInfo last) {
+    Role role = WireEnum.ROLE.find(last.getRole()).orElse(Role.USER);
+    RowKey<Credential> key = Credential.key(kind, role, last.getUser(), last.getId());
+    if (!range.contains(key.bytes())) {
+      throw RpcException.invalid("the position belongs to another listing");
+    }
+    return range.after(key);
+  }
+
+  private RevokeCredentialReply revoke(RevokeCredentialRequest request) {
+    GroupReplica root = resolver.root();
+    Caller caller = caller();
+    CredentialKind kind = kind(request.getKind());
+    String id = request.getCredentialId();
+    if (isShortLived() && !isCurrent(id)) {
+      throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token can revoke only itself");
+    }
+    RowRange<Credential> range =
+        caller.isAdministrator()
+            ? Credential.of(kind)
+            : Credential.of(kind, RequestResolver.identity().name());
+    Optional<Credential> target =
+        calls.scan(root, view -> view.scanAll(range)).stream()
+            .filter(row -> row.id().equals(id) && isVisible(row))
+            .findFirst();
+    RevokeCredentialReply reply =
+        target.map(it -> report(root, it)).orElse(RevokeCredentialReply.getDefaultInstance());
+    // Submit even without a target: this may be the retry of a request that succeeded.
+    mutations.submit(
+        root,
+        caller,
+        request.getId(),
+        new RevokeCredential(
+            mutations.nowMillis(),
+            caller,
+            RequestResolver.deviceId(),
+            target.map(Credential::key)));
+    reply.getRevokedList().forEach(info -> audit("RevokeCredential", info));
+    return reply;
+  }
+
+  private RevokeCredentialReply report(GroupReplica root, Credential target) {
+    var dependents = calls.scan(root, view -> RevokeCredential.Dependents.of(view, target));
+    long now = mutations.nowMillis();
+    var reply = RevokeCredentialReply.newBuilder().addRevoked(info(target));
+    dependents.credentials().stream()
+        .filter(it -> it.isValidAt(now))
+        .forEach(it -> reply.addRevoked(info(it)));
+    dependents.invitations().stream()
+        .filter(it -> it.expiresAtMillis() > now)
+        .forEach(it -> reply.addInvitations(it.role().label() + '/' + it.name()));
+    dependents.devices().forEach(it -> reply.addInvitedDevices(info(it)));
+    return reply.build();
+  }
+
+  /// A token, a key or a limited device sees only itself and what was created from it.
+  private static boolean isVisible(Credential row) {
+    return RequestResolver.credential()
+        .filter(own -> !own.isDevice() || !own.scope().equals(TokenScope.FULL))
+        .map(own -> own.id().equals(row.id()) || own.id().equals(row.terms().createdBy()))
+        .orElse(true);
+  }
+
+  private static boolean isShortLived() {
+    return RequestResolver.credential().filter(it -> !it.isDevice()).isPresent();
+  }
+
+  private static boolean isCurrent(String id) {
+    return RequestResolver.credential().filter(it -> it.id().equals(id)).isPresent();
+  }
+
+  private Caller caller() {
+    if (Impersonation.CLAIM.get() != null) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "an impersonating caller cannot manage credentials");
+    }
+    return resolver.caller();
+  }
+
+  /// Resolves the user whose credentials are managed. Only an administrator may name another user.
+  private String user(String requestedName) {
+    String callerName = RequestResolver.identity().name();
+    String name = requestedName.isEmpty() ? callerName : requestedName;
+    if (!name.equals(callerName)) {
+      resolver.requireAdmin();
+    }
+    return resolver
+        .find(rows -> rows.user(name))
+        .orElseThrow(() -> RpcException.notFound("unknown user \"" + name + '"'))
+        .name();
+  }
+
+  private static CredentialKind kind(WireCredentialKind kind) {
+    return WireEnum.CREDENTIAL_KIND
+        .find(kind)
+        .orElseThrow(() -> RpcException.invalid("unknown kind of credential"));
+  }
+
+  /// Audits a successful call. The [Audit] interceptor records denied ones.
+  private static void audit(String action, CredentialInfo info) {
+    String credential = kind(info.getKind()).label() + '/' + info.getId();
+    Audit.record(
+        RequestResolver.identity().principal(),
+        action + ' ' + info.getUser() + ' ' + credential,
+        "done");
+  }
+
+  private static CredentialInfo info(Credential row) {
+    return CredentialInfo.newBuilder()
+        .setKind(WireEnum.CREDENTIAL_KIND.encode(row.kind()))
+        .setId(row.id())
+        .setUser(row.name())
+        .setRole(WireEnum.ROLE.encode(row.role()))
+        .setNote(row.terms().note())
+        .setCreatedAtMillis(row.createdAtMillis())
+        .setExpiresAtMillis(row.expiresAtMillis() == Credential.NEVER ? 0 : row.expiresAtMillis())
+        .setScope(ScopeMessages.message(row.terms().scope()))
+        .setCreatedBy(row.terms().createdBy())
+        .setCurrent(isCurrent(row.id()))
+        .build();
+  }
+}

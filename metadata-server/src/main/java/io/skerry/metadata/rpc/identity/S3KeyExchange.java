@@ -1,0 +1,114 @@
+package io.skerry.metadata.rpc.identity;
+
+import com.google.protobuf.ByteString;
+import io.skerry.metadata.command.identity.CredentialRules;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.S3Proof;
+import io.skerry.proto.rpc.AuthenticateKeyReply;
+import io.skerry.proto.rpc.AuthenticateKeyRequest;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Revocations;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Verifies the signature of an S3 request for a gateway, and issues a short-lived certificate for
+/// its key (ADR 0049). Nothing is written, so retries are safe.
+final class S3KeyExchange {
+  /// The secrets that have been used, so that a key service is called once per key.
+  private final Map<String, String> secrets = new ConcurrentHashMap<>();
+
+  private final HandlerDependencies shared;
+  private final CredentialIssuer issuer;
+  private final AdvertisedServers servers;
+
+  S3KeyExchange(HandlerDependencies shared, AdvertisedServers servers) {
+    this.shared = shared;
+    this.issuer = new CredentialIssuer(shared);
+    this.servers = servers;
+  }
+
+  AuthenticateKeyReply authenticate(AuthenticateKeyRequest request) {
+    RequestResolver resolver = shared.resolver();
+    var _ = resolver.root();
+    // Read the clock before the key, so that a concurrent revocation postdates the certificate.
+    long now = shared.mutations().nowMillis();
+    RootGroupSnapshot rows = resolver.linearizableSnapshot();
+    resolver.caller();
+    Credential key =
+        rows.credential(CredentialKind.S3_KEY, request.getAccessKeyId())
+            .filter(it -> it.isValidAt(now))
+            .orElseThrow(() -> RpcException.notFound("the S3 key is unknown, revoked or expired"));
+    S3Proof proof =
+        new S3Proof(request.getScope(), request.getStringToSign(), request.getSignature());
+    String secret = secret(rows, key);
+    if (!proof.isSignedWith(secret)) {
+      throw new RpcException(
+          ErrorCode.TOKEN_REFUSED, "the signature does not match the secret of " + key.id());
+    }
+    if (!proof.isCurrent(Instant.ofEpochMilli(now))) {
+      throw RpcException.invalid(
+          "the signed request has expired, has no valid date or is not for the service s3");
+    }
+    AuthenticateKeyReply.Builder reply =
+        AuthenticateKeyReply.newBuilder()
+            .setUser(key.name())
+            .setSigningKey(ByteString.copyFrom(proof.signingKey(secret)));
+    if (!request.getPublicKey().isEmpty()) {
+      Instant issuedAt = Revocations.issueTime(now, rows.revokedAtMillis(Role.USER, key.name()));
+      addCertificate(
+          reply, key, JoinHandlers.publicKey(request.getPublicKey().toByteArray()), issuedAt);
+    }
+    // Version 2 requests all come here, but disclose nothing unless they get a certificate.
+    if (!request.getPublicKey().isEmpty() || !proof.scope().isEmpty()) {
+      String action = "AuthenticateKey " + key.name() + ' ' + key.kind().label() + '/' + key.id();
+      Audit.record(RequestResolver.identity().principal(), action, "done");
+    }
+    return reply.build();
+  }
+
+  private String secret(RootGroupSnapshot rows, Credential key) {
+    String secret = secrets.get(key.id());
+    if (secret == null) {
+      secret = shared.keys().s3Secret(key.wrappedSecret());
+      secrets.keySet().removeIf(id -> rows.credential(CredentialKind.S3_KEY, id).isEmpty());
+      secrets.put(key.id(), secret);
+    }
+    return secret;
+  }
+
+  private void addCertificate(
+      AuthenticateKeyReply.Builder reply, Credential key, PublicKey subject, Instant issuedAt) {
+    long ttlMillis =
+        Math.clamp(
+            key.expiresAtMillis() - issuedAt.toEpochMilli(),
+            0,
+            CredentialRules.MAX_CERTIFICATE_TTL.toMillis());
+    var issuance =
+        CertificateAuthority.Issuance.shortLived(
+            issuedAt, issuedAt.plusMillis(ttlMillis), CredentialIssuer.claim(key));
+    PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, key.name());
+    CertificateAuthority ca = issuer.loadCa();
+    try {
+      reply
+          .setCertificateChain(ca.chain(ca.issue(identity, subject, List.of(), issuance)))
+          .setCaCertificates(ca.trust().pem())
+          .setTtlMillis(ttlMillis);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot sign the certificate", e);
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.skerry.transport.security;
+
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.TokenScope;
+
+/// The credential for which a certificate was issued.
+///
+/// @param id the credential's public identifier, not its secret
+public record PresentedCredential(CredentialKind kind, String id, TokenScope scope) {
+  /// Returns whether the certificate is a device's own. Others are short-lived and cannot be
+  /// renewed or used to create credentials.
+  public boolean isDevice() {
+    return kind == CredentialKind.DEVICE;
+  }
+}
