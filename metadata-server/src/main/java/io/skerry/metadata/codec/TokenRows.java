@@ -30,10 +30,12 @@ final class TokenRows {
             .setRole(r.role().number())
             .setName(r.name())
             .setMacVersion(r.macVersion())
-            .setTerms(message(r.terms()))
             .setSite(r.location().site())
             .setRack(r.location().rack())
             .setExpiresAtMillis(r.expiresAtMillis());
+    if (!r.terms().equals(CredentialTerms.NONE)) {
+      row.setTerms(message(r.terms()));
+    }
     r.use()
         .ifPresent(
             use -> row.setUsedBy(ByteString.copyFrom(use.key())).setUsedAtMillis(use.atMillis()));

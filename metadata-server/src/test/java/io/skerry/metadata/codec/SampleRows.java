@@ -517,6 +517,8 @@ public final class SampleRows {
               Credential.NEVER,
               CredentialTerms.NONE,
               new Credential.S3Key(new WrappedKey(2, new byte[] {7, 8}))),
+          new Token(new byte[32], Role.USER, "alice", new Node.Location("a", "r1"), 5, Optional.empty(), 2,
+              new CredentialTerms("kiosk", new TokenScope(true, "home", 17), "0123456789abcdef")),
           new RevokedCredential(1_700_000_000_000L, "00ff00ff00ff00ff", 1_700_004_200_000L),
           new Secret(Secret.Kind.MAC, 1, new byte[] {9, 9}),
           new ExtendedAttribute(3, new InodeId(17), "user.ä", new byte[] {0, -1}),

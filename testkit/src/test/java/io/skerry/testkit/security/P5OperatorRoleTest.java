@@ -82,9 +82,9 @@ class P5OperatorRoleTest {
   void everyOtherRpcIsRefused(LocalCluster cluster) throws Exception {
     assertEquals(
         PERMITTED.lines().toList(),
-        permitted(cluster.metadataServers().getFirst(), Role.METADATA, "(?!Join|Chunk).*"));
+        permitted(config, cluster.metadataServers().getFirst(), Role.METADATA, "(?!Join|Chunk).*"));
     assertEquals(
-        List.of(), permitted(cluster.server("s1").node().address(), Role.STORAGE, "Chunk.*"));
+        List.of(), permitted(config, cluster.server("s1").node().address(), Role.STORAGE, "Chunk.*"));
   }
 
   @ParameterizedTest
@@ -151,7 +151,7 @@ class P5OperatorRoleTest {
     assertTrue(result.err().contains("token create operator former-operator"), result::toString);
   }
 
-  private static List<String> permitted(String address, Role server, String services)
+  static List<String> permitted(ClientConfig config, String address, Role server, String services)
       throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(address)

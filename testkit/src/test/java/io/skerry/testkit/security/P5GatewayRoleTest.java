@@ -1,0 +1,194 @@
+package io.skerry.testkit.security;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.junit.jupiter.api.extension.ExtendWith;
+import io.skerry.client.s3.Gateway;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.util.Map;
+import io.skerry.client.Skerry;
+import io.skerry.metadata.command.identity.RegisterGateway;
+import java.io.IOException;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.CredentialKind;
+import org.junit.jupiter.api.Tag;
+import io.skerry.proto.types.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import io.skerry.client.FileSystem;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.client.admin.NewS3Key;
+import io.skerry.testkit.support.Contents;
+import org.junit.jupiter.api.io.TempDir;
+import io.skerry.client.error.SkerryException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
+import static io.skerry.testkit.security.TestCredentials.assertRefused;
+import static io.skerry.testkit.security.TestCredentials.connect;
+import static io.skerry.testkit.security.TestCredentials.signingKey;
+import static io.skerry.testkit.security.TestCredentials.sign;
+import static io.skerry.testkit.security.TestCredentials.newKey;
+import static io.skerry.testkit.security.TestCredentials.deviceId;
+import static io.skerry.testkit.security.TestCredentials.join;
+/// P5: a gateway has no file access, and acts for a user only with a signature of that user's key.
+@Tag("e2e")
+@ExtendWith(SharedCluster.class)
+class P5GatewayRoleTest {
+  /// Every other RPC, including any that is added later, must be refused.
+  private static final String PERMITTED =
+      """
+      CallService/Multiplex
+      ClusterService/ListServers
+      ClusterService/RenewCertificate
+      ClusterService/WhoAmI
+      GatewayService/AuthenticateKey
+      GatewayService/FindBucket
+      GatewayService/GetBucketCors
+      GatewayService/ListBuckets
+      GatewayService/RegisterGateway
+      """;
+
+  private static ClientConfig config;
+  private static Skerry client;
+  private static Gateway gateway;
+  private static Skerry alice;
+
+  @BeforeAll
+  static void start(LocalCluster cluster, @TempDir Path home) throws IOException {
+    // The name of a user, which must give the gateway nothing.
+    config = join(cluster, Role.GATEWAY, "alice", home);
+    client = Skerry.connect(config);
+    gateway = client.files().extension(Gateway.class);
+    gateway.register("http://127.0.0.1:1");
+    alice = cluster.connect("alice");
+  }
+
+  @AfterAll
+  static void stop() {
+    alice.close();
+    client.close();
+  }
+
+  @Test
+  void everyOtherRpcIsRefused(LocalCluster cluster) throws Exception {
+    String metadata = cluster.metadataServers().getFirst();
+    assertEquals(
+        PERMITTED.lines().toList(),
+        P5OperatorRoleTest.permitted(config, metadata, Role.METADATA, "(?!Join|Chunk).*"));
+    String storage = cluster.server("s1").node().address();
+    assertEquals(List.of(), P5OperatorRoleTest.permitted(config, storage, Role.STORAGE, "Chunk.*"));
+    assertRefused(ErrorCode.ROLE_REFUSED, () -> client.files().stat("/s3"));
+  }
+
+  @Test
+  void onlyAGatewayCanExchangeASignature(LocalCluster cluster) throws Exception {
+    Gateway.Proof proof = sign(newKey(alice, TokenScope.FULL));
+    for (String user : List.of("bob", "admin")) {
+      try (Skerry other = cluster.connect(user)) {
+        assertRefused(ErrorCode.ROLE_REFUSED, () -> other.files().extension(Gateway.class).authenticate(proof));
+      }
+    }
+  }
+
+  @Test
+  void signatureYieldsOnlyTheKeyOfACurrentDate() throws Exception {
+    NewS3Key key = newKey(alice, TokenScope.FULL);
+    Gateway.Proof proof = sign(key, 7);
+    Gateway.Login login = gateway.authenticate(proof);
+    assertEquals("alice", login.user());
+    assertArrayEquals(signingKey(key, proof.scope()), login.signingKey());
+
+    var otherDate = new Gateway.Proof(key.accessKeyId(), sign(key).scope(), "request", proof.signature());
+    assertRefused(ErrorCode.TOKEN_REFUSED, () -> gateway.authenticate(otherDate));
+    assertRefused(ErrorCode.INVALID_ARGUMENT, () -> gateway.authenticate(sign(key, 10)));
+    var unknown = new Gateway.Proof("SKRY0", proof.scope(), "request", proof.signature());
+    assertRefused(ErrorCode.NOT_FOUND, () -> gateway.authenticate(unknown));
+  }
+
+  @Test
+  void keyActsWithinItsScopeUntilItIsRevoked() throws Exception {
+    NewS3Key full = newKey(alice, TokenScope.FULL);
+    NewS3Key readOnly = newKey(alice, new TokenScope(true, "demo"));
+    byte[] data = Contents.of(1, 300_000);
+    try (Skerry reader = connect(gateway, readOnly)) {
+      try (Skerry writer = connect(gateway, full)) {
+        Contents.write(writer.files(), "/demo/by-key", data);
+        assertEquals("alice", reader.files().stat("/demo/by-key").owner());
+        assertRefused(ErrorCode.PERMISSION_DENIED, () -> reader.files().createDirectory("/demo/by-reader", 0755));
+        assertRefused(ErrorCode.ROLE_REFUSED, () -> newKey(writer, TokenScope.FULL));
+        assertRefused(ErrorCode.ROLE_REFUSED, () -> writer.cluster().renewCertificate());
+
+        alice.cluster().credentials().revoke(CredentialKind.S3_KEY, full.accessKeyId());
+        awaitUnauthenticated(() -> writer.files().stat("/demo/by-key"));
+        assertRefused(ErrorCode.NOT_FOUND, () -> gateway.authenticate(sign(full)));
+      }
+      // Closing one client must leave the shared event loops running.
+      assertArrayEquals(data, Contents.read(reader.files(), "/demo/by-key"));
+    }
+  }
+
+  @Test
+  void bucketsRevealOnlyTheirNamesAndCorsRules(LocalCluster cluster) throws Exception {
+    FileSystem files = alice.files();
+    byte[] rules = "<rules/>".getBytes(StandardCharsets.UTF_8);
+    files.createDirectory("/s3/role-own", 0700);
+    files.createDirectory("/demo/role-exported", 0700);
+    files.attributes().set("/demo/role-exported", Gateway.CORS_ATTRIBUTE, rules);
+    Contents.write(files, "/s3/role-file", new byte[1]);
+    files.attributes().set("/s3/role-file", Gateway.CORS_ATTRIBUTE, rules);
+    Map<String, String> links =
+        Map.of("link", "/demo/role-exported", "missing", "/nowhere/x", "to-file", "role-file", "dots", "../demo");
+    for (Map.Entry<String, String> link : links.entrySet()) {
+      files.createSymbolicLink("/s3/role-" + link.getKey(), link.getValue());
+    }
+
+    List<String> found = new ArrayList<>();
+    for (Gateway.Entry it : gateway.listBuckets()) {
+      if (it.name().startsWith("role-")) {
+        assertEquals(Optional.of(it), gateway.findBucket(it.name()));
+        found.add(String.join(" ", it.name(), it.directory(), it.owner(), gateway.cors(it)).strip());
+      }
+    }
+    assertEquals(
+        List.of(
+            "role-link /demo/role-exported alice <rules/>",
+            "role-missing /nowhere/x alice",
+            "role-own /s3/role-own alice",
+            "role-to-file /s3/role-file alice"),
+        found);
+    assertEquals(Optional.empty(), gateway.findBucket("role-own/.."));
+    try (Skerry bob = cluster.connect("bob")) {
+      assertThrows(SkerryException.class, () -> bob.files().delete("/s3/role-link"));
+    }
+  }
+
+  @Test
+  void revokedGatewayLosesAccessAndItsEndpoint(LocalCluster cluster, @TempDir Path home) throws Exception {
+    ClientConfig second = join(cluster, Role.GATEWAY, "second", home);
+    CliRun cli = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
+    try (Skerry stolen = Skerry.connect(second)) {
+      Gateway revoked = stolen.files().extension(Gateway.class);
+      revoked.register("https://second.example");
+      String profile = cli.succeed("s3", "key", "create");
+      assertTrue(profile.endsWith("endpoint_url = https://second.example"), profile);
+
+      cli.succeed("device", "revoke", deviceId(second));
+
+      NewS3Key key = newKey(alice, TokenScope.FULL);
+      assertNotEquals(Optional.of("https://second.example"), key.endpoint());
+      assertRefused(ErrorCode.UNAUTHENTICATED, () -> revoked.authenticate(sign(key)));
+      awaitUnauthenticated(revoked::listBuckets);
+    }
+  }
+}
