@@ -1,40 +1,42 @@
 package io.skerry.testkit.security;
 
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.skerry.proto.types.TokenScope;
-import io.skerry.proto.types.CredentialKind;
-import io.skerry.client.admin.CredentialStatus;
-import org.junit.jupiter.api.Tag;
-import io.skerry.client.s3.Gateway;
-import io.skerry.proto.types.Role;
-import java.time.Duration;
-import java.util.stream.Collectors;
-import java.util.List;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.client.admin.NewS3Key;
-import io.skerry.testkit.support.Contents;
-import io.skerry.testkit.cluster.ClusterSpec;
-import io.skerry.client.admin.Keys;
-import io.skerry.testkit.cluster.LocalCluster;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import io.skerry.client.error.SkerryException;
-import java.nio.file.Path;
-import io.skerry.client.Skerry;
-import java.io.IOException;
-import io.skerry.testkit.support.CliRun;
-import org.junit.jupiter.api.Test;
-import io.skerry.client.config.ClientConfig;
+import static io.skerry.testkit.security.TestCredentials.TIMEOUT;
 import static io.skerry.testkit.security.TestCredentials.assertRefused;
 import static io.skerry.testkit.security.TestCredentials.connect;
-import static io.skerry.testkit.security.TestCredentials.sign;
-import static io.skerry.testkit.security.TestCredentials.newKey;
 import static io.skerry.testkit.security.TestCredentials.deviceId;
 import static io.skerry.testkit.security.TestCredentials.join;
-import static io.skerry.testkit.security.TestCredentials.TIMEOUT;
+import static io.skerry.testkit.security.TestCredentials.newKey;
+import static io.skerry.testkit.security.TestCredentials.sign;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /// P5: S3 keys and devices survive key rotations and a restore, and nothing unlisted does.
 @Tag("e2e")
 class P5CredentialLifetimeTest {
@@ -42,7 +44,8 @@ class P5CredentialLifetimeTest {
 
   @Test
   void keysAndDevicesSurviveRotationsAndRestore() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(new ClusterSpec(1, 1, 1, "192m"), directory.resolve("cluster"));
+    try (LocalCluster cluster =
+            LocalCluster.start(new ClusterSpec(1, 1, 1, "192m"), directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin")) {
       ClientConfig device = join(cluster, Role.USER, "alice", directory);
       try (Skerry alice = Skerry.connect(device);
@@ -55,7 +58,10 @@ class P5CredentialLifetimeTest {
         rotateMacSecret(admin);
         try (Skerry signer = connect(gateway, key)) {
           rotateCa(admin, List.of(admin, alice, client));
-          await().atMost(TIMEOUT).ignoreExceptions().until(() -> signer.files().stat("/s3/b").size() > 0);
+          await()
+              .atMost(TIMEOUT)
+              .ignoreExceptions()
+              .until(() -> signer.files().stat("/s3/b").size() > 0);
         }
         assertEquals(deviceId(device), currentDevice(alice), "renewal must keep the device");
 
@@ -69,7 +75,8 @@ class P5CredentialLifetimeTest {
         assertEquals(deviceId(device), currentDevice(alice));
         assertRefused(ErrorCode.NOT_FOUND, () -> gateway.authenticate(sign(laterKey)));
         try (Skerry unlisted = Skerry.connect(laterDevice)) {
-          String reason = assertRefused(ErrorCode.UNAUTHENTICATED, () -> unlisted.files().stat("/s3/b"));
+          String reason =
+              assertRefused(ErrorCode.UNAUTHENTICATED, () -> unlisted.files().stat("/s3/b"));
           assertTrue(reason.contains("joined after the backup"), reason);
         }
       }
@@ -77,12 +84,14 @@ class P5CredentialLifetimeTest {
   }
 
   /// The cluster has one storage node, so writing proves that the replica count fits it.
-  private static void assertBucketNamespaceIsUsable(Skerry admin, Gateway gateway, NewS3Key key) throws IOException {
+  private static void assertBucketNamespaceIsUsable(Skerry admin, Gateway gateway, NewS3Key key)
+      throws IOException {
     try (Skerry signer = connect(gateway, key)) {
       Contents.write(signer.files(), "/s3/b", Contents.of(1, 300_000));
     }
     admin.files().setMode("/s3", 0755);
-    String reason = assertThrows(SkerryException.class, () -> gateway.register("http://a")).toString();
+    String reason =
+        assertThrows(SkerryException.class, () -> gateway.register("http://a")).toString();
     assertTrue(reason.contains("skerry chmod 1777 /s3"), reason);
     admin.files().setMode("/s3", 01777);
     gateway.register("http://a");
@@ -93,7 +102,10 @@ class P5CredentialLifetimeTest {
     CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
     String file = directory.resolve("cluster/keys/master.key").toString();
     cli.succeed("key", "add", file);
-    await().atMost(TIMEOUT).ignoreExceptions().until(() -> admin.cluster().keys().rotateMaster() != null);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> admin.cluster().keys().rotateMaster() != null);
     await().atMost(TIMEOUT).until(() -> cli.run(List.of("key", "drop", file)).exitCode() == 0);
   }
 
@@ -114,9 +126,13 @@ class P5CredentialLifetimeTest {
               for (Skerry client : clients) {
                 client.cluster().whoAmI();
               }
-              return Stream.of("admin", "alice", "gateway/s3").noneMatch(keys.ca().pendingUsers()::contains);
+              return Stream.of("admin", "alice", "gateway/s3")
+                  .noneMatch(keys.ca().pendingUsers()::contains);
             });
-    await().atMost(TIMEOUT).ignoreExceptions().until(() -> keys.retireCa(/* force= */ false) != null);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> keys.retireCa(/* force= */ false) != null);
   }
 
   private static String currentDevice(Skerry client) throws SkerryException {

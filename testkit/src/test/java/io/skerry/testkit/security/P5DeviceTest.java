@@ -1,35 +1,37 @@
 package io.skerry.testkit.security;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.skerry.client.auth.TokenLogin;
-import io.skerry.client.admin.CredentialStatus;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.Tag;
-import io.skerry.client.admin.Credentials;
-import io.skerry.proto.types.Role;
-import java.time.Duration;
-import io.skerry.client.FileReader;
-import java.util.List;
-import io.skerry.proto.types.CredentialKind;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.client.admin.NewAccessToken;
-import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.support.Contents;
-import org.junit.jupiter.api.io.TempDir;
-import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.proto.types.LocalHost;
-import java.nio.file.Path;
-import io.skerry.client.Skerry;
-import io.skerry.testkit.support.CliRun;
-import org.junit.jupiter.api.Test;
-import io.skerry.client.config.ClientConfig;
-import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
+import static io.skerry.testkit.security.TestCredentials.TIMEOUT;
 import static io.skerry.testkit.security.TestCredentials.assertRefused;
+import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
 import static io.skerry.testkit.security.TestCredentials.deviceId;
 import static io.skerry.testkit.security.TestCredentials.join;
-import static io.skerry.testkit.security.TestCredentials.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileReader;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Credentials;
+import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.LocalHost;
+import io.skerry.proto.types.Role;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
 /// P5: a device is revoked singly, together with what was created from it.
 @Tag("e2e")
 @ExtendWith(SharedCluster.class)
@@ -39,7 +41,8 @@ class P5DeviceTest {
   @TempDir Path home;
 
   @Test
-  void lostLaptopIsRevokedWithItsTokensWhileOtherDevicesWork(LocalCluster cluster) throws Exception {
+  void lostLaptopIsRevokedWithItsTokensWhileOtherDevicesWork(LocalCluster cluster)
+      throws Exception {
     CliRun admin = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
     admin.succeed("user", "create", "traveler");
     CliRun desktop = new CliRun(home.resolve("desktop"));
@@ -48,7 +51,8 @@ class P5DeviceTest {
     try (Skerry laptop = Skerry.connect(lost.withoutCaches())) {
       NewAccessToken token = laptop.cluster().createAccessToken("", "backup", Duration.ofHours(1));
       Contents.write(laptop.files(), "/demo/traveler", Contents.of(1, LENGTH));
-      try (Skerry job = Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token.text(), TIMEOUT)));
+      try (Skerry job =
+              Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token.text(), TIMEOUT)));
           FileReader reader = laptop.files().open("/demo/traveler")) {
         assertEquals(1, reader.read(0, new byte[1], 0, 1));
         String list = desktop.succeed("device", "list");
@@ -74,7 +78,8 @@ class P5DeviceTest {
   void limitedDeviceStaysWithinItsLimits(LocalCluster cluster) throws Exception {
     CliRun admin = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
     admin.succeed("mkdir", "/demo/kiosk");
-    String invitation = admin.succeed("user", "invite", "kiosk", "--path", "/demo/kiosk", "--read-only");
+    String invitation =
+        admin.succeed("user", "invite", "kiosk", "--path", "/demo/kiosk", "--read-only");
     CliRun kiosk = new CliRun(home.resolve("kiosk"));
     kiosk.succeed("join", invitation.substring(invitation.lastIndexOf(' ') + 1));
     String unlimited = deviceId(join(cluster, Role.USER, "kiosk", home));
@@ -100,7 +105,8 @@ class P5DeviceTest {
       assertRefused(ErrorCode.NOT_FOUND, () -> own.revoke(CredentialKind.DEVICE, alices));
 
       Credentials all = admin.cluster().credentials();
-      List<String> ids = all.listAll(CredentialKind.DEVICE).stream().map(CredentialStatus::id).toList();
+      List<String> ids =
+          all.listAll(CredentialKind.DEVICE).stream().map(CredentialStatus::id).toList();
       assertTrue(ids.containsAll(List.of(alices, admins)), ids::toString);
       assertRefused(ErrorCode.NOT_PERMITTED, () -> all.revoke(CredentialKind.DEVICE, admins));
     }

@@ -1,46 +1,48 @@
 package io.skerry.testkit.security;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static io.skerry.testkit.security.TestCredentials.assertRefused;
+import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
+import static io.skerry.testkit.security.TestCredentials.connect;
+import static io.skerry.testkit.security.TestCredentials.deviceId;
+import static io.skerry.testkit.security.TestCredentials.join;
+import static io.skerry.testkit.security.TestCredentials.newKey;
+import static io.skerry.testkit.security.TestCredentials.sign;
+import static io.skerry.testkit.security.TestCredentials.signingKey;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.skerry.client.s3.Gateway;
-import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.cluster.LocalCluster;
-import java.util.Map;
+
+import io.skerry.client.FileAttributes;
+import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.metadata.command.identity.RegisterGateway;
-import java.io.IOException;
-import io.skerry.testkit.support.CliRun;
+import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.proto.types.TokenScope;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
 import io.skerry.proto.types.CredentialKind;
-import org.junit.jupiter.api.Tag;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.charset.StandardCharsets;
-import io.skerry.client.FileSystem;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.client.admin.NewS3Key;
-import io.skerry.testkit.support.Contents;
-import org.junit.jupiter.api.io.TempDir;
-import io.skerry.client.error.SkerryException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
-import static io.skerry.testkit.security.TestCredentials.assertRefused;
-import static io.skerry.testkit.security.TestCredentials.connect;
-import static io.skerry.testkit.security.TestCredentials.signingKey;
-import static io.skerry.testkit.security.TestCredentials.sign;
-import static io.skerry.testkit.security.TestCredentials.newKey;
-import static io.skerry.testkit.security.TestCredentials.deviceId;
-import static io.skerry.testkit.security.TestCredentials.join;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
 /// P5: a gateway has no file access, and acts for a user only with a signature of that user's key.
 @Tag("e2e")
 @ExtendWith(SharedCluster.class)
@@ -96,7 +98,9 @@ class P5GatewayRoleTest {
     Gateway.Proof proof = sign(newKey(alice, TokenScope.FULL));
     for (String user : List.of("bob", "admin")) {
       try (Skerry other = cluster.connect(user)) {
-        assertRefused(ErrorCode.ROLE_REFUSED, () -> other.files().extension(Gateway.class).authenticate(proof));
+        assertRefused(
+            ErrorCode.ROLE_REFUSED,
+            () -> other.files().extension(Gateway.class).authenticate(proof));
       }
     }
   }
@@ -109,7 +113,8 @@ class P5GatewayRoleTest {
     assertEquals("alice", login.user());
     assertArrayEquals(signingKey(key, proof.scope()), login.signingKey());
 
-    var otherDate = new Gateway.Proof(key.accessKeyId(), sign(key).scope(), "request", proof.signature());
+    var otherDate =
+        new Gateway.Proof(key.accessKeyId(), sign(key).scope(), "request", proof.signature());
     assertRefused(ErrorCode.TOKEN_REFUSED, () -> gateway.authenticate(otherDate));
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> gateway.authenticate(sign(key, 10)));
     var unknown = new Gateway.Proof("SKRY0", proof.scope(), "request", proof.signature());
@@ -125,7 +130,9 @@ class P5GatewayRoleTest {
       try (Skerry writer = connect(gateway, full)) {
         Contents.write(writer.files(), "/demo/by-key", data);
         assertEquals("alice", reader.files().stat("/demo/by-key").owner());
-        assertRefused(ErrorCode.PERMISSION_DENIED, () -> reader.files().createDirectory("/demo/by-reader", 0755));
+        assertRefused(
+            ErrorCode.PERMISSION_DENIED,
+            () -> reader.files().createDirectory("/demo/by-reader", 0755));
         assertRefused(ErrorCode.ROLE_REFUSED, () -> newKey(writer, TokenScope.FULL));
         assertRefused(ErrorCode.ROLE_REFUSED, () -> writer.cluster().renewCertificate());
 
@@ -144,11 +151,23 @@ class P5GatewayRoleTest {
     byte[] rules = "<rules/>".getBytes(StandardCharsets.UTF_8);
     files.createDirectory("/s3/role-own", 0700);
     files.createDirectory("/demo/role-exported", 0700);
-    files.attributes().set("/demo/role-exported", Gateway.CORS_ATTRIBUTE, rules);
+    files
+        .attributes()
+        .set("/demo/role-exported", Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
     Contents.write(files, "/s3/role-file", new byte[1]);
-    files.attributes().set("/s3/role-file", Gateway.CORS_ATTRIBUTE, rules);
+    files
+        .attributes()
+        .set("/s3/role-file", Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
     Map<String, String> links =
-        Map.of("link", "/demo/role-exported", "missing", "/nowhere/x", "to-file", "role-file", "dots", "../demo");
+        Map.of(
+            "link",
+            "/demo/role-exported",
+            "missing",
+            "/nowhere/x",
+            "to-file",
+            "role-file",
+            "dots",
+            "../demo");
     for (Map.Entry<String, String> link : links.entrySet()) {
       files.createSymbolicLink("/s3/role-" + link.getKey(), link.getValue());
     }
@@ -157,7 +176,8 @@ class P5GatewayRoleTest {
     for (Gateway.Entry it : gateway.listBuckets()) {
       if (it.name().startsWith("role-")) {
         assertEquals(Optional.of(it), gateway.findBucket(it.name()));
-        found.add(String.join(" ", it.name(), it.directory(), it.owner(), gateway.cors(it)).strip());
+        found.add(
+            String.join(" ", it.name(), it.directory(), it.owner(), gateway.cors(it)).strip());
       }
     }
     assertEquals(
@@ -174,7 +194,8 @@ class P5GatewayRoleTest {
   }
 
   @Test
-  void revokedGatewayLosesAccessAndItsEndpoint(LocalCluster cluster, @TempDir Path home) throws Exception {
+  void revokedGatewayLosesAccessAndItsEndpoint(LocalCluster cluster, @TempDir Path home)
+      throws Exception {
     ClientConfig second = join(cluster, Role.GATEWAY, "second", home);
     CliRun cli = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
     try (Skerry stolen = Skerry.connect(second)) {

@@ -84,7 +84,8 @@ class P5OperatorRoleTest {
         PERMITTED.lines().toList(),
         permitted(config, cluster.metadataServers().getFirst(), Role.METADATA, "(?!Join|Chunk).*"));
     assertEquals(
-        List.of(), permitted(config, cluster.server("s1").node().address(), Role.STORAGE, "Chunk.*"));
+        List.of(),
+        permitted(config, cluster.server("s1").node().address(), Role.STORAGE, "Chunk.*"));
   }
 
   @ParameterizedTest

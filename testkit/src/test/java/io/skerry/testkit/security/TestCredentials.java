@@ -1,32 +1,34 @@
 package io.skerry.testkit.security;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.skerry.transport.security.PeerIdentity;
-import io.skerry.proto.types.TokenScope;
-import io.skerry.proto.types.Macs;
-import java.nio.file.Files;
-import java.time.format.DateTimeFormatter;
-import io.skerry.client.s3.Gateway;
-import io.skerry.proto.types.Role;
-import java.time.LocalDate;
-import io.skerry.client.auth.JoinClient;
-import java.time.Duration;
-import java.util.concurrent.Callable;
-import java.util.List;
-import io.skerry.proto.types.ErrorCode;
-import java.nio.charset.StandardCharsets;
-import io.skerry.client.admin.NewS3Key;
-import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.client.error.SkerryException;
-import java.time.ZoneOffset;
-import java.util.HexFormat;
-import java.nio.file.Path;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.skerry.client.Skerry;
-import io.skerry.provision.NodeFiles;
-import java.io.IOException;
+import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.auth.JoinClient;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Macs;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.provision.NodeFiles;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.transport.security.PeerIdentity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.Callable;
+
 /// Joins devices and gateways, and signs requests as an S3 client would.
 final class TestCredentials {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -34,13 +36,16 @@ final class TestCredentials {
   private TestCredentials() {}
 
   /// Joins as a new device, whose identity is stored in a new subdirectory.
-  static ClientConfig join(LocalCluster cluster, Role role, String name, Path directory) throws IOException {
+  static ClientConfig join(LocalCluster cluster, Role role, String name, Path directory)
+      throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      return redeem(cluster, admin.cluster().createJoinToken(role, name, "", "", TIMEOUT), directory);
+      return redeem(
+          cluster, admin.cluster().createJoinToken(role, name, "", "", TIMEOUT), directory);
     }
   }
 
-  static ClientConfig redeem(LocalCluster cluster, String token, Path directory) throws IOException {
+  static ClientConfig redeem(LocalCluster cluster, String token, Path directory)
+      throws IOException {
     Path identity = Files.createTempDirectory(directory, "device");
     NodeFiles.writeIdentity(identity, JoinClient.join(token, List.of(), TIMEOUT));
     return ClientConfig.ofIdentity(identity, cluster.metadataServers());
@@ -64,7 +69,8 @@ final class TestCredentials {
     LocalDate date = LocalDate.now(ZoneOffset.UTC).minusDays(ageDays);
     String scope = date.format(DateTimeFormatter.BASIC_ISO_DATE) + "/us-east-1/s3/aws4_request";
     byte[] signature = hmac(signingKey(key, scope), "request");
-    return new Gateway.Proof(key.accessKeyId(), scope, "request", HexFormat.of().formatHex(signature));
+    return new Gateway.Proof(
+        key.accessKeyId(), scope, "request", HexFormat.of().formatHex(signature));
   }
 
   static byte[] signingKey(NewS3Key key, String scope) {

@@ -1,44 +1,47 @@
 package io.skerry.metadata.command.identity;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.skerry.metadata.model.account.Credential;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.codec.LoggedRows;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.deletion.UnregisterNamespace;
 import io.skerry.metadata.command.policy.CreateNamespace;
-import io.skerry.metadata.model.account.CredentialTerms;
-import java.util.Set;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.cluster.Node;
-import java.time.Duration;
-import java.util.stream.Collectors;
+import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.keys.ActiveMasterKey;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
-import io.skerry.metadata.command.cluster.Bootstrap;
-import io.skerry.metadata.model.cluster.Token;
-import io.skerry.metadata.command.Command;
-import io.skerry.proto.types.NamespaceRole;
-import io.skerry.metadata.model.keys.WrappedKey;
-import io.skerry.metadata.codec.LoggedRows;
-import io.skerry.metadata.model.keys.ActiveMasterKey;
-import io.skerry.proto.types.TokenScope;
-import io.skerry.metadata.rules.cluster.VoterLiveness;
-import io.skerry.proto.types.CredentialKind;
-import io.skerry.proto.types.InodeId;
-import io.skerry.metadata.model.account.RevokedCredential;
-import io.skerry.proto.types.Role;
-import org.junit.jupiter.api.BeforeEach;
-import io.skerry.metadata.command.batch.Submission;
-import java.util.List;
-import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.model.keys.Secret;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.metadata.command.deletion.UnregisterNamespace;
-import io.skerry.metadata.command.batch.Batch;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
-import org.junit.jupiter.api.Test;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /// P5: credentials are created within the limits of their creator, and revoked singly.
 class P5CredentialCommandsTest {
   private static final Caller ADMIN = new Caller("admin/admin", 0, 0, List.of(), true);
@@ -57,8 +60,19 @@ class P5CredentialCommandsTest {
     runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
     runOk(new CreateUser(ADMIN, "bob", 0, List.of()));
     runOk(
-        new CreateNamespace(ADMIN, "demo", "", "", 0, 0, 0, new WrappedKey(1, new byte[40]),
-            NamespaceSettings.EMPTY, /* dedicatedGroup= */ false, new VoterLiveness(List.of(), List.of()), NamespaceRole.WRITER));
+        new CreateNamespace(
+            ADMIN,
+            "demo",
+            "",
+            "",
+            0,
+            0,
+            0,
+            new WrappedKey(1, new byte[40]),
+            NamespaceSettings.EMPTY,
+            /* dedicatedGroup= */ false,
+            new VoterLiveness(List.of(), List.of()),
+            NamespaceRole.WRITER));
   }
 
   @Test
@@ -79,8 +93,10 @@ class P5CredentialCommandsTest {
 
   @Test
   void hostNameWithControlCharactersIsDropped() {
-    runOk(new RedeemToken(invite(Role.USER, "bob", TokenScope.FULL, ""), new byte[1], 5, "a\033[2J"));
-    assertEquals("", root.scanAll(Credential.of(CredentialKind.DEVICE, "bob")).getFirst().terms().note());
+    runOk(
+        new RedeemToken(invite(Role.USER, "bob", TokenScope.FULL, ""), new byte[1], 5, "a\033[2J"));
+    assertEquals(
+        "", root.scanAll(Credential.of(CredentialKind.DEVICE, "bob")).getFirst().terms().note());
   }
 
   @Test
@@ -101,8 +117,11 @@ class P5CredentialCommandsTest {
     assertTrue(root.get(Token.key(unused)).isEmpty());
     assertTrue(root.get(Token.key(otherInvitation)).isPresent());
     // Requests that the device had in flight.
-    assertRejected(ErrorCode.NOT_PERMITTED, new CreateCredential(ADMIN, key("bob", TokenScope.FULL, lost.id())));
-    assertRejected(ErrorCode.NOT_PERMITTED, invitation(Role.ADMIN, "bob", TokenScope.FULL, lost.id()));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED,
+        new CreateCredential(ADMIN, key("bob", TokenScope.FULL, lost.id())));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED, invitation(Role.ADMIN, "bob", TokenScope.FULL, lost.id()));
   }
 
   @Test
@@ -121,24 +140,35 @@ class P5CredentialCommandsTest {
   void limitedDeviceCreatesNothingWider() {
     String id = device(Role.USER, "alice", DIRECTORY, "").id();
     for (TokenScope wider :
-        List.of(TokenScope.FULL, new TokenScope(true, ""), new TokenScope(true, "demo"), new TokenScope(false, "demo", 18))) {
-      assertRejected(ErrorCode.PERMISSION_DENIED, new CreateCredential(ALICE, key("alice", wider, id)));
+        List.of(
+            TokenScope.FULL,
+            new TokenScope(true, ""),
+            new TokenScope(true, "demo"),
+            new TokenScope(false, "demo", 18))) {
+      assertRejected(
+          ErrorCode.PERMISSION_DENIED, new CreateCredential(ALICE, key("alice", wider, id)));
     }
     create(ALICE, key("alice", DIRECTORY, id));
     create(ALICE, key("alice", new TokenScope(true, "demo", 17), id));
 
     String reader = device(Role.USER, "alice", new TokenScope(true, ""), "").id();
-    assertRejected(ErrorCode.PERMISSION_DENIED, new CreateCredential(ALICE, key("alice", DIRECTORY, reader)));
+    assertRejected(
+        ErrorCode.PERMISSION_DENIED, new CreateCredential(ALICE, key("alice", DIRECTORY, reader)));
     create(ALICE, key("alice", new TokenScope(true, "demo", 17), reader));
   }
 
   @Test
   void invalidScopesAreRejected() {
     assertRejected(ErrorCode.INVALID_ARGUMENT, invitation(Role.ADMIN, "alice", DIRECTORY, ""));
-    assertRejected(ErrorCode.NOT_FOUND, invitation(Role.USER, "alice", new TokenScope(false, "nowhere"), ""));
+    assertRejected(
+        ErrorCode.NOT_FOUND, invitation(Role.USER, "alice", new TokenScope(false, "nowhere"), ""));
     for (TokenScope scope :
-        List.of(new TokenScope(false, "", 17), new TokenScope(false, "demo", -1), new TokenScope(false, "demo", new InodeId(17).inView(3).value()))) {
-      assertRejected(ErrorCode.INVALID_ARGUMENT, new CreateCredential(ALICE, key("alice", scope, "")));
+        List.of(
+            new TokenScope(false, "", 17),
+            new TokenScope(false, "demo", -1),
+            new TokenScope(false, "demo", new InodeId(17).inView(3).value()))) {
+      assertRejected(
+          ErrorCode.INVALID_ARGUMENT, new CreateCredential(ALICE, key("alice", scope, "")));
     }
   }
 
@@ -155,7 +185,8 @@ class P5CredentialCommandsTest {
 
   @Test
   void tokensAreLimitedByExpiryAndCount() {
-    assertRejected(ErrorCode.INVALID_ARGUMENT, new CreateCredential(ALICE, token("alice", "", 9, 9)));
+    assertRejected(
+        ErrorCode.INVALID_ARGUMENT, new CreateCredential(ALICE, token("alice", "", 9, 9)));
     runOk(
         state -> {
           for (int i = 0; i < CreateCredential.MAX_TOKENS; i++) {
@@ -163,7 +194,8 @@ class P5CredentialCommandsTest {
           }
           return Outcome.done();
         });
-    assertRejected(ErrorCode.QUOTA_EXCEEDED, new CreateCredential(ALICE, token("alice", "", 899, 1_000)));
+    assertRejected(
+        ErrorCode.QUOTA_EXCEEDED, new CreateCredential(ALICE, token("alice", "", 899, 1_000)));
     create(ALICE, key("alice", TokenScope.FULL, ""));
     Credential last = create(ALICE, token("alice", "", 900, 1_000));
     assertEquals(List.of(last), root.scanAll(Credential.of(CredentialKind.TOKEN)));
@@ -211,7 +243,7 @@ class P5CredentialCommandsTest {
     Credential unlimited = create(ALICE, key("alice", TokenScope.FULL, ""));
     byte[] invitation = invite(Role.USER, "bob", DIRECTORY, "");
 
-    runOk(new UnregisterNamespace(9, DELETED));
+    runOk(new UnregisterNamespace(9, new DeletedNamespace(1, "demo", 1)));
 
     assertEquals(Set.of(device.id()), revokedIds());
     assertTrue(exists(unlimited) && root.get(Token.key(invitation)).isEmpty());
@@ -232,7 +264,8 @@ class P5CredentialCommandsTest {
     RowKey<Credential> gateway = device(Role.GATEWAY, "s3", TokenScope.FULL, "").key();
     runOk(new RegisterGateway(1, gateway, "http://[::1]:9000"));
     runOk(new RegisterGateway(1, gateway, "https://s3.example.com/files"));
-    for (String url : List.of("", "ftp://a", "https://a\ncredential_process = sh", "http://$(id)")) {
+    for (String url :
+        List.of("", "ftp://a", "https://a\ncredential_process = sh", "http://$(id)")) {
       assertRejected(ErrorCode.INVALID_ARGUMENT, new RegisterGateway(1, gateway, url));
     }
   }
@@ -259,13 +292,21 @@ class P5CredentialCommandsTest {
   private Credential key(String user, TokenScope scope, String creator) {
     var detail = new Credential.S3Key(new WrappedKey(1, new byte[48]));
     var terms = new CredentialTerms("", scope, creator);
-    return new Credential(Credential.accessKeyId(++serial), Role.USER, user, 0, Credential.NEVER, terms, detail);
+    return new Credential(
+        Credential.accessKeyId(++serial), Role.USER, user, 0, Credential.NEVER, terms, detail);
   }
 
   private Credential token(String user, String creator, long createdAt, long expiresAt) {
     String hash = "ff%014x".formatted(++serial).repeat(4);
     var terms = new CredentialTerms("", TokenScope.FULL, creator);
-    return new Credential(Credential.idOf(hash), Role.USER, user, createdAt, expiresAt, terms, new Credential.AccessToken(hash, 1));
+    return new Credential(
+        Credential.idOf(hash),
+        Role.USER,
+        user,
+        createdAt,
+        expiresAt,
+        terms,
+        new Credential.AccessToken(hash, 1));
   }
 
   private Credential create(Caller caller, Credential credential) {
@@ -282,7 +323,9 @@ class P5CredentialCommandsTest {
   }
 
   private Set<String> revokedIds() {
-    return root.all(RevokedCredential.class).stream().map(RevokedCredential::id).collect(Collectors.toSet());
+    return root.all(RevokedCredential.class).stream()
+        .map(RevokedCredential::id)
+        .collect(Collectors.toSet());
   }
 
   private Outcome run(Command command) {
