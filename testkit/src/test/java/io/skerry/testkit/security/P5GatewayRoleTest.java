@@ -74,6 +74,7 @@ class P5GatewayRoleTest {
     gateway = client.files().extension(Gateway.class);
     gateway.register("http://127.0.0.1:1");
     alice = cluster.connect("alice");
+    alice.cluster().credentials().prepareBuckets();
   }
 
   @AfterAll

@@ -36,7 +36,9 @@ public final class BucketExports {
     if (!files.stat(target).isDirectory()) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, directory);
     }
-    createNamespace();
+    if (!files.exists(ROOT)) {
+      skerry.cluster().credentials().prepareBuckets();
+    }
     try {
       return entry(files.createSymbolicLink(link, target));
     } catch (SkerryException e) {
@@ -54,8 +56,6 @@ public final class BucketExports {
           e);
     }
   }
-
-  private void createNamespace() throws SkerryException {}
 
   /// Removes an export and keeps its files. Only its owner or an administrator may.
   ///

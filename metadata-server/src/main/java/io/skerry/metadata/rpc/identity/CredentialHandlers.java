@@ -29,6 +29,7 @@ import io.skerry.proto.rpc.CredentialInfo;
 import io.skerry.proto.rpc.CredentialServiceGrpc;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.PrepareBucketsReply;
 import io.skerry.proto.rpc.RevokeCredentialReply;
 import io.skerry.proto.rpc.RevokeCredentialRequest;
 import io.skerry.proto.rpc.WireCredentialKind;
@@ -79,6 +80,7 @@ public final class CredentialHandlers implements BindableService {
         .unary(CredentialServiceGrpc.getCreateCredentialMethod(), this::create)
         .unary(CredentialServiceGrpc.getListCredentialsMethod(), this::list)
         .unary(CredentialServiceGrpc.getRevokeCredentialMethod(), this::revoke)
+        .unary(CredentialServiceGrpc.getPrepareBucketsMethod(), _ -> prepareBuckets())
         .build();
   }
 
@@ -143,6 +145,22 @@ public final class CredentialHandlers implements BindableService {
         .setInfo(info(stored))
         .setEndpoint(rows.gatewayEndpoint())
         .build();
+  }
+
+  private PrepareBucketsReply prepareBuckets() {
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    var _ = caller();
+    if (RequestResolver.credential()
+        .filter(it -> !it.scope().equals(TokenScope.FULL))
+        .isPresent()) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED, "a limited credential cannot create the first bucket");
+    }
+    if (!buckets.createIfMissing(root)) {
+      throw RpcException.retry("no storage node has joined yet");
+    }
+    return PrepareBucketsReply.getDefaultInstance();
   }
 
   private Credential row(

@@ -13,7 +13,6 @@ import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -46,14 +45,12 @@ public final class GatewayHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final S3KeyExchange exchange;
-  private final BucketNamespaceCreator creator;
 
   public GatewayHandlers(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.exchange = new S3KeyExchange(shared, servers);
-    this.creator = new BucketNamespaceCreator(shared);
   }
 
   @Override
@@ -80,9 +77,6 @@ public final class GatewayHandlers implements BindableService {
         root,
         Caller.SERVICE,
         new RegisterGateway(mutations.nowMillis(), device, request.getEndpoint()));
-    if (!creator.createIfMissing(root)) {
-      throw RpcException.retry("no storage node has joined yet");
-    }
     Audit.record(caller.principal(), "RegisterGateway " + request.getEndpoint(), "done");
     return RegisterGatewayReply.getDefaultInstance();
   }

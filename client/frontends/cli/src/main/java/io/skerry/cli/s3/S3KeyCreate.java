@@ -45,6 +45,12 @@ public final class S3KeyCreate extends Subcommand {
   @Option(names = "--ttl", paramLabel = "DURATION", description = "Lifetime (default: unlimited).")
   private Optional<String> lifetime = Optional.empty();
 
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description = "Name of the AWS profile (default: skerry).")
+  private String profile = "skerry";
+
   @Mixin private final CredentialOptions options = new CredentialOptions();
 
   @Option(names = "--json", description = "Print a JSON object.")
@@ -52,6 +58,9 @@ public final class S3KeyCreate extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    if (!profile.matches("[\\w.-]+")) {
+      throw CommandException.usage("--profile may contain only letters, digits, '.', '_' and '-'");
+    }
     Duration ttl = lifetime.map(Quantity::parseDuration).orElse(Duration.ZERO);
     if (lifetime.isPresent() && (ttl.toMinutes() < 1 || ttl.compareTo(MAX_TTL) > 0)) {
       throw CommandException.usage(
@@ -74,8 +83,9 @@ public final class S3KeyCreate extends Subcommand {
           .json(new Result(key.accessKeyId(), key.secretAccessKey(), key.endpoint(), key.status()));
       return;
     }
-    terminal().note("add this profile to ~/.aws/config, then run: aws --profile skerry s3 ls");
-    printLine("[profile skerry]");
+    terminal()
+        .note("add this profile to ~/.aws/config, then run: aws --profile " + profile + " s3 ls");
+    printLine(profile.equals("default") ? "[default]" : "[profile " + profile + "]");
     printLine("aws_access_key_id = " + key.accessKeyId());
     printLine("aws_secret_access_key = " + key.secretAccessKey());
     printLine("region = us-east-1");

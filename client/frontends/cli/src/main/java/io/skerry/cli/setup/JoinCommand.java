@@ -7,6 +7,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.join.RegisteredIdentity;
 import io.skerry.provision.join.TokenJoin;
 import java.io.IOException;
@@ -100,7 +101,7 @@ public final class JoinCommand extends Subcommand {
         Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
     switch (TokenJoin.join(context().processEnvironment(), text, options, timeout)) {
       case TokenJoin.Server server -> printServer(server);
-      case TokenJoin.User user -> printUser(user.identity());
+      case TokenJoin.User user -> printUser(user.identity(), user.role());
     }
     return ExitCode.DONE;
   }
@@ -128,7 +129,7 @@ public final class JoinCommand extends Subcommand {
                         .formatted(other, identity.cluster(), identity.configFile())));
   }
 
-  private void printUser(RegisteredIdentity identity) {
+  private void printUser(RegisteredIdentity identity, Role role) {
     printOtherDefault(context().terminal(), identity);
     printLine("joined " + identity.cluster() + " as " + identity.name());
     printLine("configuration file: " + identity.configFile().toAbsolutePath());
@@ -136,6 +137,10 @@ public final class JoinCommand extends Subcommand {
     if (!isDefault(identity)) {
       command += " -C " + identity.cluster() + " --as " + identity.name();
       printLine("commands here use another cluster or identity unless you select this one");
+    }
+    if (role == Role.GATEWAY) {
+      printLine("start the gateway with: " + command + " s3 serve");
+      return;
     }
     printLine("next, keep a local folder in sync with a directory that is shared with you:");
     printLine("  " + command + " sync add ~/FOLDER /NAMESPACE/PATH");

@@ -53,6 +53,12 @@ public interface Credentials {
   NewS3Key createS3Key(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
 
+  /// Creates the namespace of S3 buckets if it is missing, as [#createS3Key] does. A cluster whose
+  /// users never ask for S3 does not have it.
+  ///
+  /// @throws SkerryException PERMISSION_DENIED if the caller's credential is limited
+  void prepareBuckets() throws SkerryException;
+
   /// Lists a user's valid credentials of one kind, oldest first.
   ///
   /// @param user empty for the caller

@@ -89,7 +89,7 @@ final class RemoteGateway implements Gateway {
   public void register(String endpoint) throws SkerryException {
     var request = RegisterGatewayRequest.newBuilder().setEndpoint(endpoint).build();
     calls.queryCluster(GatewayServiceGrpc.getRegisterGatewayMethod(), request);
-    // Waits until a new namespace is ready, and fails if an existing one is unsuitable.
+    // Fails if an existing namespace is unsuitable.
     Optional<Entry> unused = findBucket(NAMESPACE);
   }
 

@@ -18,8 +18,7 @@ public interface Gateway {
   /// The extended attribute of a bucket's directory that holds its CORS rules.
   String CORS_ATTRIBUTE = BucketNamespace.CORS_ATTRIBUTE;
 
-  /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints, and
-  /// creates [#NAMESPACE] if it does not exist.
+  /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints.
   ///
   /// @throws SkerryException NOT_PERMITTED if the root of an existing namespace is not sticky
   void register(String endpoint) throws SkerryException;

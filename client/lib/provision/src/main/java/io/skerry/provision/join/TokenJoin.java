@@ -5,6 +5,7 @@ import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -54,8 +55,8 @@ public final class TokenJoin {
   /// What the token was for.
   public sealed interface Result {}
 
-  /// A user, whose identity is now in the configuration file.
-  public record User(RegisteredIdentity identity) implements Result {}
+  /// A user or gateway, whose identity is now in the configuration file.
+  public record User(RegisteredIdentity identity, Role role) implements Result {}
 
   /// A server that is ready to start.
   ///
@@ -93,7 +94,8 @@ public final class TokenJoin {
         identity.role().isServer()
             ? configureServer(environment, identity, options)
             : new User(
-                IdentityRegistration.install(environment, identity, identity.metadataServers()));
+                IdentityRegistration.install(environment, identity, identity.metadataServers()),
+                identity.role());
     pending.delete();
     return result;
   }

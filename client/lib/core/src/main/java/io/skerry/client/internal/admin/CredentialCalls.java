@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.CredentialInfo;
 import io.skerry.proto.rpc.CredentialServiceGrpc;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.PrepareBucketsRequest;
 import io.skerry.proto.rpc.RevokeCredentialReply;
 import io.skerry.proto.rpc.RevokeCredentialRequest;
 import io.skerry.proto.types.CredentialKind;
@@ -49,6 +50,13 @@ final class CredentialCalls implements Credentials {
       throws SkerryException {
     CreateCredentialReply reply = create(CredentialKind.TOKEN, user, note, ttl, scope);
     return new NewAccessToken(reply.getSecret(), status(reply.getInfo()));
+  }
+
+  @Override
+  public void prepareBuckets() throws SkerryException {
+    calls.queryCluster(
+        CredentialServiceGrpc.getPrepareBucketsMethod(),
+        PrepareBucketsRequest.getDefaultInstance());
   }
 
   private CreateCredentialReply create(
