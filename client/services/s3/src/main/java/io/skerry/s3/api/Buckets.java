@@ -1,5 +1,7 @@
 package io.skerry.s3.api;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.client.s3.Gateway;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
@@ -10,6 +12,10 @@ import java.util.function.Predicate;
 
 /// Finds buckets with the gateway's own identity. Thread-safe.
 public final class Buckets {
+  private static final int MAX_CACHED = 10_000;
+
+  private final Cache<String, Gateway.Entry> directories =
+      Caffeine.newBuilder().maximumSize(MAX_CACHED).build();
   private final Gateway gateway;
   private final Predicate<String> validName;
   private final String nameRule;
@@ -22,7 +28,19 @@ public final class Buckets {
   }
 
   Optional<Gateway.Entry> find(String name) throws IOException {
-    return validName.test(name) ? gateway.findBucket(name) : Optional.empty();
+    Optional<Gateway.Entry> entry =
+        validName.test(name) ? gateway.findBucket(name) : Optional.empty();
+    entry
+        .filter(it -> !it.exported())
+        .ifPresentOrElse(it -> directories.put(name, it), () -> directories.invalidate(name));
+    return entry;
+  }
+
+  /// Returns a bucket that was recently found to be a directory. Its path is still right unless an
+  /// operation on it fails with STALE, but its owner may have changed. Links are not cached,
+  /// because nothing would reveal a new target.
+  Optional<Gateway.Entry> cached(String name) {
+    return Optional.ofNullable(directories.getIfPresent(name));
   }
 
   List<Gateway.Entry> list() throws IOException {

@@ -12,9 +12,12 @@ import io.skerry.s3.wire.S3Request;
 import io.skerry.s3.wire.Work;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /// An authenticated request.
 record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets) {
+  private static final String OWNER_HEADER = "x-amz-expected-bucket-owner";
+
   /// Well below the read timeouts of SDKs and load balancers.
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
@@ -28,7 +31,7 @@ record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets
 
   /// Looks up the bucket of the request.
   Gateway.Entry entry() throws IOException {
-    return entry(request.bucket(), "x-amz-expected-bucket-owner");
+    return entry(request.bucket(), OWNER_HEADER);
   }
 
   /// Looks up a bucket, which must belong to the user in `ownerHeader` if that is present.
@@ -43,7 +46,11 @@ record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets
 
   /// Looks up the bucket of the request and returns the caller's view of it.
   Bucket bucket() throws IOException {
-    return bucket(entry());
+    Optional<Gateway.Entry> cached =
+        request.header(OWNER_HEADER).isEmpty()
+            ? buckets.cached(request.bucket())
+            : Optional.empty();
+    return bucket(cached.isPresent() ? cached.get() : entry());
   }
 
   Bucket bucket(Gateway.Entry entry) throws IOException {

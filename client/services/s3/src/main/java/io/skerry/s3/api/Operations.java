@@ -1,6 +1,7 @@
 package io.skerry.s3.api;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.s3.auth.KeyCache;
 import io.skerry.s3.auth.KeyCache.Caller;
@@ -8,6 +9,7 @@ import io.skerry.s3.auth.Signature;
 import io.skerry.s3.wire.Exchange;
 import io.skerry.s3.wire.HeaderRules;
 import io.skerry.s3.wire.Operation;
+import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Request;
 import java.io.IOException;
 import java.time.Instant;
@@ -46,10 +48,21 @@ public final class Operations {
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.UNAUTHENTICATED) {
           caller.forget();
+          keys.authenticate(signature).close(); // throws if the key has been revoked
+          throw S3Error.SERVICE_UNAVAILABLE.because(
+              "The key's certificate was renewed. Try again.");
+        }
+        if (e.errorCode() == ErrorCode.STALE && hasBecomeLink(request.bucket())) {
+          throw S3Error.SERVICE_UNAVAILABLE.because("The bucket has been replaced. Try again.");
         }
         throw e;
       }
     }
+  }
+
+  private boolean hasBecomeLink(String bucket) throws IOException {
+    return buckets.cached(bucket).isPresent()
+        && buckets.find(bucket).filter(Gateway.Entry::exported).isPresent();
   }
 
   private void dispatch(Operation operation, Call call) throws IOException {
