@@ -71,7 +71,6 @@ class P5ScopedCallsTest {
 
   private static final Set<String> OTHER_CALLS =
       Set.of(
-          "AccessTokenService/ListAccessTokens",
           "ClusterService/DescribeCluster",
           "ClusterService/DescribeServer",
           "ClusterService/DescribeUpgrade",
@@ -81,7 +80,8 @@ class P5ScopedCallsTest {
           "ClusterService/ListNamespaces",
           "ClusterService/ListServers",
           "ClusterService/ListUsers",
-          "ClusterService/WhoAmI");
+          "ClusterService/WhoAmI",
+          "CredentialService/ListCredentials");
 
   /// These can succeed although the request names a file outside: they ignore it, or report an
   /// error for each entry.
