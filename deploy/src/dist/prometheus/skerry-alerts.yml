@@ -27,6 +27,14 @@ groups:
           summary: "{{ $labels.machine }} ({{ $labels.instance }}) is unreachable"
           description: "Check the server's process and log. Run 'skerry health' to see the impact."
 
+      - alert: SkerryS3GatewayNotReady
+        expr: skerry_s3_ready == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster does not accept the S3 gateway on {{ $labels.machine }}"
+          description: "Check its log. A gateway whose identity was revoked or has expired must join again."
+
       - alert: SkerryClusterDegraded
         expr: max(skerry_health_status) == 1
         for: 1h

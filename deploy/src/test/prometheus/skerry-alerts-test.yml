@@ -450,3 +450,17 @@ tests:
             exp_annotations:
               summary: "Every administrator certificate in use expires within 14 days"
               description: "Renew an administrator's certificate, then run 'skerry health' with it."
+
+  - interval: 5m
+    input_series:
+      - series: skerry_s3_ready{machine="node1"}
+        values: 1+0x6 0+0x6
+    alert_rule_test:
+      - {alertname: SkerryS3GatewayNotReady, eval_time: 30m, exp_alerts: []}
+      - alertname: SkerryS3GatewayNotReady
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, machine: node1}
+            exp_annotations:
+              summary: "The cluster does not accept the S3 gateway on node1"
+              description: "Check its log. A gateway whose identity was revoked or has expired must join again."

@@ -11,11 +11,16 @@ import io.skerry.cli.mount.MountMetrics;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.StoreSpec;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.Opcode;
 import io.skerry.fuse.protocol.Statistics;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.provision.join.GatewayIdentity;
+import io.skerry.s3.S3Server;
+import io.skerry.s3.service.S3Listener;
+import io.skerry.s3.service.S3Service;
 import io.skerry.sync.SyncStatus;
 import io.skerry.syncdaemon.jobs.JobMetrics;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -24,7 +29,9 @@ import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.RawBlockRead;
 import io.skerry.testkit.support.StatusPages;
+import io.skerry.web.ListenAddress;
 import java.io.IOException;
+import java.net.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -61,7 +69,7 @@ final class MetricsReferenceTest {
       The `group` label is the number of a metadata (Raft) group. All servers also export
       Micrometer's standard `jvm_*`, `process_*` and `system_*` metrics.
       The sync daemon exports metrics with `--metrics-port`; the `name` label is the job.
-      A mount exports them with `-o metrics=PORT`.
+      A mount exports them with `-o metrics=PORT`, and `skerry s3 serve` with `--status-listen`.
 
       The series of an RPC method, mount operation or error code appear when it first occurs.
       Histograms have `_bucket`, `_count` and `_sum` series, with buckets from 25 µs to 30 s.
@@ -94,6 +102,7 @@ final class MetricsReferenceTest {
         BY_ROLE.put("Metadata server", parse(StatusPages.text(cluster, "m1")));
         BY_ROLE.put("Storage node", parse(StatusPages.text(cluster, "s1")));
         BY_ROLE.put("Worker", parse(StatusPages.text(cluster, "w1")));
+        BY_ROLE.put("S3 gateway", scrapeGateway(cluster.config("admin", "a"), directory));
         Statistics requests = new Statistics();
         requests.countRequest(Opcode.LOOKUP.number(), Errno.ENOENT.number(), System.nanoTime());
         BY_ROLE.put("Mount", scrape(new MountMetrics(admin, requests)::bind));
@@ -129,6 +138,19 @@ final class MetricsReferenceTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> StatusPages.text(cluster, "m1").contains("skerry_store_backlog_bytes"));
+  }
+
+  private static List<Metric> scrapeGateway(ClientConfig admin, Path directory) throws IOException {
+    var listener = new S3Listener(S3Server.Options.of(ListenAddress.loopback()), Optional.empty());
+    try (var service =
+        new S3Service(GatewayIdentity.obtain(admin, directory), listener, Optional.empty())) {
+      var unsigned = service.endpoint().toURL().openConnection(Proxy.NO_PROXY);
+      assertThrows(IOException.class, unsigned::getInputStream);
+      return await()
+          .until(
+              () -> scrape(service::bindMetrics),
+              metrics -> metrics.stream().anyMatch(it -> it.labels().contains("code")));
+    }
   }
 
   private static List<Metric> scrape(Consumer<ServerMetrics> definitions) {
@@ -179,7 +201,7 @@ final class MetricsReferenceTest {
   @Test
   void metricsFollowPrometheusConventions() {
     for (Metric metric : all()) {
-      assertTrue(metric.name().matches("[a-z_]+"), metric.row());
+      assertTrue(metric.name().matches("[a-z0-9_]+"), metric.row());
       assertFalse(metric.name().matches(".*_(millis|nanos|ms|percent)(_.*)?"), metric.row());
       assertEquals(metric.type().equals("counter"), metric.name().endsWith("_total"), metric.row());
       assertTrue(metric.help().endsWith("."), metric.row());

@@ -3,9 +3,12 @@ package io.skerry.s3.service;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Gateway;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.s3.S3Server;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
@@ -24,11 +27,14 @@ public final class S3Service implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(S3Service.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
+  private static final Duration IDENTITY_CHECK_INTERVAL = Duration.ofSeconds(30);
+
   /// Newest first, which is the order in which they run.
   private final Deque<Runnable> closers = new ConcurrentLinkedDeque<>();
 
   private final Skerry skerry;
   private final S3Server server;
+  private volatile boolean refused;
 
   /// Starts serving without waiting for the cluster.
   ///
@@ -52,7 +58,31 @@ public final class S3Service implements AutoCloseable {
       close();
       throw e;
     }
+    closers.push(Thread.ofVirtual().name("s3-identity").start(this::watchIdentity)::interrupt);
     LOG.atInfo().addKeyValue("endpoint", endpoint()).log("serving S3");
+  }
+
+  /// Takes a revoked gateway out of its load balancer. An outage of the cluster does not, because
+  /// it affects all gateways alike.
+  private void watchIdentity() {
+    while (!closers.isEmpty()) {
+      try {
+        Thread.sleep(IDENTITY_CHECK_INTERVAL);
+        var _ = skerry.files().extension(Gateway.class).findBucket(Gateway.NAMESPACE);
+        refused = false;
+      } catch (SkerryException e) {
+        if (e.errorCode() == ErrorCode.UNAUTHENTICATED && !refused) {
+          refused = true;
+          LOG.error("the cluster refuses this gateway, which needs a new identity: {}", e.reason());
+        }
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  private boolean isReady() {
+    return server.isReady() && !refused;
   }
 
   private void serveStatus(HostPort listen, ServerMetrics metrics, String cluster)
@@ -67,7 +97,7 @@ public final class S3Service implements AutoCloseable {
                   () ->
                       Map.of(
                           "status",
-                          server.isReady() ? "ok" : "degraded",
+                          isReady() ? "ok" : "degraded",
                           "role",
                           "s3",
                           "cluster",
@@ -84,8 +114,8 @@ public final class S3Service implements AutoCloseable {
     server.bindMetrics(metrics);
     metrics.gauge(
         "skerry_s3_ready",
-        "1 if the cluster has accepted the gateway, otherwise 0.",
-        () -> server.isReady() ? 1 : 0);
+        "1 if the cluster accepts the gateway, otherwise 0.",
+        () -> isReady() ? 1 : 0);
     metrics
         .withLabel("certificate", "server")
         .gauge(
@@ -95,9 +125,9 @@ public final class S3Service implements AutoCloseable {
   }
 
   private Optional<String> unreadyReason() {
-    return server.isReady()
+    return isReady()
         ? Optional.empty()
-        : Optional.of("the cluster has not accepted this gateway, or it is stopping");
+        : Optional.of("the cluster does not accept this gateway, or it is stopping");
   }
 
   /// Returns the URL for clients.
@@ -108,12 +138,12 @@ public final class S3Service implements AutoCloseable {
   /// Returns whether the cluster accepts the gateway within `timeout`.
   public boolean awaitReady(Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!server.isReady()
+    while (!isReady()
         && !Thread.currentThread().isInterrupted()
         && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
-    return server.isReady();
+    return isReady();
   }
 
   /// Waits up to ten seconds for the requests in progress.
