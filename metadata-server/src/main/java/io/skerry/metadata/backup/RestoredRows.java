@@ -98,6 +98,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
       case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
+      case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);
     };
   }
 
@@ -142,7 +143,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   /// Returns how far a counter skips ahead.
   private static long gap(Counter.Kind kind) {
     return switch (kind) {
-      case INODE, FILE_KEY, SESSION, FENCE, GENERATION -> GAP;
+      case INODE, FILE_KEY, SESSION, FENCE, GENERATION, OBJECT_VERSION, MULTIPART_UPLOAD -> GAP;
       case SNAPSHOT_VIEW -> InodeId.MAX_SNAPSHOT_VIEW / 16; // views wrap around
       case PLACEMENT_GROUP, BACKUP -> SMALL_GAP;
       // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining

@@ -54,8 +54,9 @@ final class HistoryRows {
   }
 
   static MessageLite message(FileVersion r) {
-    return FileVersionRow.newBuilder()
-        .setNamespace(r.namespace())
+    FileVersionRow.Builder row = FileVersionRow.newBuilder();
+    r.object().map(ObjectRows::message).ifPresent(row::setObject);
+    return row.setNamespace(r.namespace())
         .setInode(r.inode().value())
         .setGeneration(r.generation())
         .setAuthor(r.author())
@@ -187,7 +188,8 @@ final class HistoryRows {
         r.getNamesList().stream().map(HistoryRows::decodeName).toList(),
         r.getCreatedNanos(),
         r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList(),
-        r.getAuthor());
+        r.getAuthor(),
+        r.hasObject() ? Optional.of(ObjectRows.version(r.getObject())) : Optional.empty());
   }
 
   static Row index(RestorePointIndexRow r) {

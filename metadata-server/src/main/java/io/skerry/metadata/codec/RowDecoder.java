@@ -28,6 +28,7 @@ import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.session.Allocation;
@@ -44,6 +45,7 @@ import io.skerry.proto.stored.ClusterRow;
 import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.CounterRow;
 import io.skerry.proto.stored.CredentialRow;
+import io.skerry.proto.stored.DeleteMarkerRow;
 import io.skerry.proto.stored.DeletedAccountRow;
 import io.skerry.proto.stored.DeletedDentryRow;
 import io.skerry.proto.stored.DeletedDirectoryRow;
@@ -76,6 +78,7 @@ import io.skerry.proto.stored.MemberBacklogRow;
 import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.MirrorRow;
 import io.skerry.proto.stored.MissingReplicaRow;
+import io.skerry.proto.stored.MultipartUploadRow;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
@@ -105,6 +108,7 @@ import io.skerry.proto.stored.TierIndexRow;
 import io.skerry.proto.stored.TierTotalRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
+import io.skerry.proto.stored.UploadPartRow;
 import io.skerry.proto.stored.UsedInodesRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
@@ -190,6 +194,9 @@ final class RowDecoder {
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));
+      case MULTIPART_UPLOAD -> ObjectRows.upload(MultipartUploadRow.parseFrom(body));
+      case UPLOAD_PART -> ObjectRows.part(UploadPartRow.parseFrom(body));
+      case DELETE_MARKER -> ObjectRows.marker(DeleteMarkerRow.parseFrom(body));
       case STAGED -> StagedRows.staged(StagedInodeRow.parseFrom(body));
       case TRASH -> FeedRows.trashed(TrashedInodeRow.parseFrom(body));
       case RETIRED_KEY -> KeyRows.retiredKey(RetiredKeyRow.parseFrom(body));
@@ -254,7 +261,8 @@ final class RowDecoder {
             r.getHoleBytes(),
             r.getWrittenNanos() == 0
                 ? LastWrite.UNKNOWN
-                : new LastWrite(r.getWriterUid(), r.getWrittenNanos(), r.getWriterSession())));
+                : new LastWrite(r.getWriterUid(), r.getWrittenNanos(), r.getWriterSession()),
+            r.hasObject() ? ObjectRows.attributes(r.getObject()) : ObjectAttributes.NONE));
   }
 
   private static Row dentry(DentryRow r) {

@@ -40,6 +40,7 @@ import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.DeletedDentry;
@@ -65,6 +66,9 @@ import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.QuotaScan;
+import io.skerry.metadata.model.object.DeleteMarker;
+import io.skerry.metadata.model.object.MultipartUpload;
+import io.skerry.metadata.model.object.UploadPart;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
@@ -173,6 +177,9 @@ final class RowEncoder {
       case SYNC_JOB -> SyncJobRows.message((SyncJob) row);
       case ISSUED_CREDENTIAL -> TokenRows.message((IssuedCredential) row);
       case JOB_PAUSE -> jobPause((JobPause) row);
+      case MULTIPART_UPLOAD -> ObjectRows.message((MultipartUpload) row);
+      case UPLOAD_PART -> ObjectRows.message((UploadPart) row);
+      case DELETE_MARKER -> ObjectRows.message((DeleteMarker) row);
       case STAGED -> StagedRows.message((StagedInode) row);
       case TRASH -> FeedRows.message((TrashedInode) row);
       case SNAPSHOT -> HistoryRows.message((Snapshot) row);
@@ -310,8 +317,11 @@ final class RowEncoder {
   }
 
   private static MessageLite inode(Inode r) {
-    return InodeRow.newBuilder()
-        .setNamespace(r.namespace())
+    InodeRow.Builder row = InodeRow.newBuilder();
+    if (!r.object().equals(ObjectAttributes.NONE)) {
+      row.setObject(ObjectRows.message(r.object()));
+    }
+    return row.setNamespace(r.namespace())
         .setId(r.id().value())
         .setType(r.type().number())
         .setMode(r.ownership().mode())

@@ -12,6 +12,8 @@ import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.object.MultipartUpload;
+import io.skerry.metadata.model.object.UploadPart;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
@@ -50,20 +52,18 @@ final class NameChecks {
         new TableScan<Dentry>(RowRange.all(Table.DENTRY), this::checkEntry, this::endDirectory),
         new TableScan<LinkName>(RowRange.all(Table.LINK_NAME), this::checkLinkName),
         new TableScan<DetachedInode>(
-            DetachedInode.all(),
-            row ->
-                reconciler.addRecorded(
-                    CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
+            DetachedInode.all(), row -> recordUnlinked(row.namespace(), row.inode())),
         new TableScan<TrashedInode>(
-            RowRange.all(Table.TRASH),
-            row ->
-                reconciler.addRecorded(
-                    CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
+            RowRange.all(Table.TRASH), row -> recordUnlinked(row.namespace(), row.inode())),
         new TableScan<StagedInode>(
-            RowRange.all(Table.STAGED),
-            row ->
-                reconciler.addRecorded(
-                    CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
+            RowRange.all(Table.STAGED), row -> recordUnlinked(row.namespace(), row.inode())),
+        new TableScan<UploadPart>(
+            RowRange.all(Table.UPLOAD_PART), row -> recordUnlinked(row.namespace(), row.inode())),
+        new TableScan<MultipartUpload>(
+            RowRange.all(Table.MULTIPART_UPLOAD),
+            LARGE_ROWS,
+            row -> row.inode().ifPresent(it -> recordUnlinked(row.id().namespace(), it)),
+            () -> {}),
         new TableScan<ExtendedAttribute>(
             RowRange.all(Table.EXTENDED_ATTRIBUTE),
             LARGE_ROWS,
@@ -76,6 +76,10 @@ final class NameChecks {
                     CheckedCount.ACL_REFERENCES.of(row.namespace(), row.id()), row.refCount())),
         new TableScan<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA), this::countQuota),
         new TableScan<Counter>(RowRange.all(Table.COUNTER), this::recordCounter));
+  }
+
+  private void recordUnlinked(int namespace, InodeId inode) {
+    reconciler.addRecorded(CheckedCount.UNLINKED.of(namespace, inode.value()), 1);
   }
 
   private void checkInode(Inode inode) {

@@ -17,6 +17,7 @@ import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.NamespacePurger;
 import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
+import io.skerry.metadata.maintenance.gc.UploadExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.FileKeyReplacer;
@@ -254,6 +255,10 @@ public final class BackgroundTasks {
           SECOND,
           "staged files" + name,
           unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
+      runner.every(
+          SECOND,
+          "multipart uploads" + name,
+          unlessPaused(Job.GC, new UploadExpiry(replica, clock)::run));
       runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
       runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
       runner.every(

@@ -84,7 +84,12 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// Increases whenever chunks of a namespace are evicted, recalled or moved between packs.
     RELOCATIONS(61),
     /// ID of the external store that scheduled backups go to; 0 if they contain only metadata.
-    BACKUP_STORE(62);
+    BACKUP_STORE(62),
+    /// The last sequence number of an `ObjectVersion`. It is 0 unless the namespace has had a
+    /// versioned directory.
+    OBJECT_VERSION(70),
+    /// Number of a namespace's last multipart upload.
+    MULTIPART_UPLOAD(71);
 
     private final int number;
 

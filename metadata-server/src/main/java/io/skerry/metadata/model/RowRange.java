@@ -35,6 +35,11 @@ public record RowRange<R extends Row>(Table table, byte[] prefix, byte[] from) {
     return new RowRange<>(table, prefix, key.bytes());
   }
 
+  /// Returns the range of rows whose keys continue, after the prefix, with at least these bytes.
+  public RowRange<R> fromSuffix(byte[] suffix) {
+    return new RowRange<>(table, prefix, new KeyBytes().raw(prefix).raw(suffix).build());
+  }
+
   /// Skips the rows up to and including a name. In each key, the prefix must be followed by a name
   /// that ends with the key or with NUL.
   public RowRange<R> afterName(Name name) {

@@ -81,7 +81,10 @@ public enum Table {
   TIER_INDEX(93),
   TIER_TOTAL(94),
   PACKED_CHUNK(95),
-  PACK_USAGE(96);
+  PACK_USAGE(96),
+  MULTIPART_UPLOAD(100),
+  UPLOAD_PART(101),
+  DELETE_MARKER(102);
 
   private static final List<Table> ALL = List.of(values());
 

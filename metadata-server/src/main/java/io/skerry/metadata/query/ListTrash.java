@@ -71,7 +71,7 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
     if (!path.isEmpty() && !originalPath.equals(path) && !originalPath.startsWith(path + "/")) {
       return Optional.empty();
     }
-    boolean inPlace = origin.filter(TrashPermissions.Ancestry::inPlace).isPresent();
+    boolean inPlace = origin.filter(TrashPermissions.Ancestry::isRestorable).isPresent();
     return state
         .get(Inode.key(namespace, row.inode()))
         .filter(inode -> permissions.canList(row, inode))

@@ -1,7 +1,6 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -25,6 +24,9 @@ import java.util.TreeMap;
 
 /// Lists the current content and the versions of a path that the caller may read, newest first.
 public record ListVersions(Caller caller, FileTarget target) {
+  /// Bounds the response. Only a versioned directory can have more versions of one path.
+  private static final int MAX_VERSIONS = 20_000;
+
   /// One content of the path.
   ///
   /// @param generation 0 for the current content
@@ -50,9 +52,16 @@ public record ListVersions(Caller caller, FileTarget target) {
         .flatMap(name -> RestorePoints.versions(state, target.namespace(), name))
         .distinct()
         .sorted(Comparator.comparingLong(FileVersion::generation).reversed())
-        .flatMap(version -> readable(state, permissions, version).stream())
-        .filter(entry -> current.filter(it -> hasSameContent(it, entry.file())).isEmpty())
-        .filter(it -> perAuthor.merge(LastWrite.of(it.file()).uid(), 1, Integer::sum) <= count)
+        .flatMap(
+            version ->
+                readable(state, permissions, version).stream()
+                    .filter(
+                        entry -> current.filter(it -> hasSameContent(it, entry.file())).isEmpty())
+                    .filter(
+                        _ ->
+                            version.isPermanent()
+                                || perAuthor.merge(version.author(), 1, Integer::sum) <= count))
+        .limit(MAX_VERSIONS)
         .forEachOrdered(entries::add);
     if (entries.isEmpty()) {
       if (path.current().isPresent()) {

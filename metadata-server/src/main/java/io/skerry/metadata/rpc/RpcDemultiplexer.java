@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.transport.security.ClientId;
 import io.skerry.transport.security.MalformedRequests;
 import java.util.List;
@@ -71,7 +72,9 @@ public final class RpcDemultiplexer {
 
   /// Looks up a method. Returns empty if it is unknown or cannot be multiplexed.
   Optional<Method<?, ?>> method(String name) {
-    if (!NamespaceServiceGrpc.SERVICE_NAME.equals(MethodDescriptor.extractFullServiceName(name))) {
+    String service = MethodDescriptor.extractFullServiceName(name);
+    if (!NamespaceServiceGrpc.SERVICE_NAME.equals(service)
+        && !ObjectServiceGrpc.SERVICE_NAME.equals(service)) {
       return Optional.empty();
     }
     @Nullable ServerMethodDefinition<?, ?> definition = services.lookupMethod(name);

@@ -76,6 +76,7 @@ import io.skerry.metadata.rpc.fs.AttributeHandlers;
 import io.skerry.metadata.rpc.fs.FeedHandlers;
 import io.skerry.metadata.rpc.fs.LockHandlers;
 import io.skerry.metadata.rpc.fs.NamespaceHandlers;
+import io.skerry.metadata.rpc.fs.ObjectHandlers;
 import io.skerry.metadata.rpc.fs.SessionHandlers;
 import io.skerry.metadata.rpc.fs.ShareHandlers;
 import io.skerry.metadata.rpc.fs.SnapshotHandlers;
@@ -331,6 +332,7 @@ public final class MetadataServer implements AutoCloseable {
         new TrashHandlers(shared).bindService(),
         new ShareHandlers(shared).bindService(),
         new VersionHandlers(shared).bindService(),
+        new ObjectHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
         shared.inline().bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),

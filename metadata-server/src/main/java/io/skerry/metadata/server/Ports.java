@@ -16,6 +16,7 @@ import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HostPort;
@@ -57,6 +58,7 @@ final class Ports implements AutoCloseable {
   private static final Set<String> READER_POOL_SERVICES =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
+          ObjectServiceGrpc.SERVICE_NAME,
           SessionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME);
 

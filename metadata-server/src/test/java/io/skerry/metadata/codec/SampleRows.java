@@ -52,6 +52,8 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.ObjectAttributes;
+import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.DeletedDentry;
@@ -80,6 +82,10 @@ import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.object.DeleteMarker;
+import io.skerry.metadata.model.object.MultipartUpload;
+import io.skerry.metadata.model.object.ObjectMetadata;
+import io.skerry.metadata.model.object.UploadPart;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
@@ -266,7 +272,37 @@ public final class SampleRows {
                   false,
                   0,
                   0,
-                  new LastWrite(1000, 55, 3))),
+                  new LastWrite(1000, 55, 3),
+                  ObjectAttributes.NONE)),
+          INODE.withObject(
+              new ObjectAttributes(
+                  "e-2",
+                  "c",
+                  List.of(new ObjectAttributes.PartRun(5, 2)),
+                  new ObjectVersion(3, true),
+                  ObjectAttributes.DirectoryKind.MARKER,
+                  ObjectAttributes.Versioning.ENABLED)),
+          new DeleteMarker(
+              3,
+              new VersionName(new InodeId(44), new Name("a")),
+              new ObjectVersion(4, false),
+              1000,
+              7),
+          new UploadPart(3, 5, 10_000, new InodeId(45)),
+          new MultipartUpload(
+              new MultipartUpload.Id(3, new InodeId(44), "a/b", 5),
+              1000,
+              7,
+              8,
+              new ObjectMetadata("h", "t"),
+              "CRC32",
+              Optional.of(
+                  new MultipartUpload.Completion(
+                      "e-2",
+                      45,
+                      9,
+                      List.of(new ObjectAttributes.PartRun(5, 2)),
+                      List.of(1L, -2L)))),
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
@@ -545,7 +581,8 @@ public final class SampleRows {
               List.of(new VersionName(new InodeId(44), new Name("a"))),
               7,
               List.of(),
-              1001),
+              1001,
+              Optional.of(new ObjectVersion(2, false))),
           new DeletedDirectory(INODE, true),
           new DeletedDentry(3, 44, new Name("d"), new InodeId(17)),
           new RestorePointIndex(RestorePointIndex.snapshotView(3, 2), Snapshot.key(3, 5)),

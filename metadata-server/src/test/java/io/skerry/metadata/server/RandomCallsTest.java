@@ -38,6 +38,7 @@ import io.skerry.proto.rpc.ListTrashRequest;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.MirrorServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
@@ -104,6 +105,7 @@ final class RandomCallsTest {
           ShareServiceGrpc.getServiceDescriptor(),
           TrashServiceGrpc.getServiceDescriptor(),
           VersionServiceGrpc.getServiceDescriptor(),
+          ObjectServiceGrpc.getServiceDescriptor(),
           StoreServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
           StorageMembershipServiceGrpc.getServiceDescriptor(),

@@ -40,6 +40,7 @@ import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.inode.ContentReplacement;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
@@ -357,7 +358,7 @@ class StagedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, ReplaceWithStagedFile.MAX_EXTENTS - 1, ReplaceWithStagedFile.MAX_EXTENTS})
+  @ValueSource(ints = {0, ContentReplacement.MAX_EXTENTS - 1, ContentReplacement.MAX_EXTENTS})
   void replacementKeepsAttributesAndLinksAndFencesWriters(int extents) {
     fixture.mkdir(ALICE, "ro", 0755);
     fixture.runOk(new SetDirectoryQuota(ADMIN, at("ro"), new Namespace.Quota(100_000, 0)));
@@ -371,7 +372,7 @@ class StagedFilesTest {
     done(upload.replace());
 
     Inode after = fixture.stat("ro/f");
-    boolean inPlace = extents < ReplaceWithStagedFile.MAX_EXTENTS;
+    boolean inPlace = extents < ContentReplacement.MAX_EXTENTS;
     assertEquals(after, fixture.stat("ro/link"));
     assertEquals(inPlace ? before.id() : upload.target.inode(), after.id());
     assertEquals(new Inode.Ownership(ALICE.uid(), ALICE.gid(), 0660), after.ownership());

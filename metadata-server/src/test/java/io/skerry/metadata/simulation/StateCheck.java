@@ -25,6 +25,8 @@ import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.object.MultipartUpload;
+import io.skerry.metadata.model.object.UploadPart;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -101,6 +103,12 @@ final class StateCheck {
                 assertTrue(
                     detached.add(row.inode()),
                     () -> "both trashed and detached, or trashed twice: " + row));
+    store
+        .all(UploadPart.class)
+        .forEach(row -> assertTrue(detached.add(row.inode()), row::toString));
+    store.all(MultipartUpload.class).stream()
+        .flatMap(row -> row.inode().stream())
+        .forEach(id -> assertTrue(detached.add(id), id::toString));
     store
         .all(StagedInode.class)
         .forEach(row -> assertTrue(detached.add(row.inode()), row::toString));

@@ -7,6 +7,7 @@ import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 
@@ -22,6 +23,7 @@ final class CommandCompletion {
   static DentryChanges apply(Overlay overlay, StateReader before, Caller caller, Command command) {
     DentryChanges entries = DentryChanges.apply(overlay, before);
     WriteDelegationRules.trackAncestors(overlay, entries.added());
+    VersionedDirectories.assignVersions(overlay);
     SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());

@@ -1,6 +1,8 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
@@ -14,6 +16,7 @@ import io.skerry.metadata.rules.extent.Holes;
 import io.skerry.metadata.rules.inode.ChangeTimes;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
+import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -56,6 +59,9 @@ final class NamespaceUsage {
     }
     try {
       DirectoryUsage.apply(overlay, before, enforce && !(command instanceof QuotaScanStep));
+      if (command instanceof ClientCommand it && it.properties().space() == SpaceUse.USES) {
+        VersionedDirectories.requireHistorySpace(overlay);
+      }
     } catch (RejectedException e) {
       return e.outcome();
     }

@@ -10,7 +10,6 @@ import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.version.VersionRecorder;
-import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
@@ -32,7 +31,7 @@ final class SaveTracker {
     for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
       if (row.orElse(null) instanceof Inode file
           && file.type() == FileType.REGULAR
-          && VersionRetention.policy(overlay, file.namespace()).isEnabled()) {
+          && VersionRecorder.isActive(overlay, file.namespace())) {
         files.add(file);
       }
     }

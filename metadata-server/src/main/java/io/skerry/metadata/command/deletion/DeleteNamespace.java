@@ -70,6 +70,8 @@ public record DeleteNamespace(long nowNanos, Caller caller, int namespace, boole
     state.put(new Counter(Counter.Kind.OLDEST_KEY_VERSION, id, row.keyVersion() + 1L));
     state.delete(Counter.key(Counter.Kind.TRANSCODE_REMAINING, id));
     RestorePoints.snapshots(state, id).reversed().forEach(it -> RestorePoints.delete(state, it));
+    state.delete(
+        Counter.key(Counter.Kind.OBJECT_VERSION, id)); // ends versioning in all directories
     new Inodes(state, nowNanos).detach(state.get(Inode.key(id, InodeId.ROOT)).orElseThrow());
   }
 }

@@ -97,7 +97,8 @@ public record CreateFile(
   }
 
   /// Makes uploaded chunks the data of a file that already has their key.
-  static Outcome commit(Overlay state, long nowNanos, Caller caller, Inode file, Content content)
+  public static Outcome commit(
+      Overlay state, long nowNanos, Caller caller, Inode file, Content content)
       throws RejectedException {
     int namespace = file.namespace();
     long session = content.session();

@@ -8,7 +8,9 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.inode.Dentries;
+import io.skerry.metadata.rules.inode.ImplicitDirectories;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
@@ -23,6 +25,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Name;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +54,7 @@ public record RestoreTrash(
       throw notFound(notFoundMessage());
     }
     PathWalk walk = new PathWalk(state, caller);
-    PathWalk.Slot slot = destination(permissions, walk, row);
+    PathWalk.Slot slot = destination(state, permissions, walk, row);
     new Inodes(state, nowNanos).requireCreatable(caller, slot);
     Inode directory = slot.directory();
     boolean parentChanged = !directory.id().equals(row.parent());
@@ -89,7 +93,8 @@ public record RestoreTrash(
     return Outcome.done(inode.id().value());
   }
 
-  private PathWalk.Slot destination(TrashPermissions permissions, PathWalk walk, TrashedInode row)
+  private PathWalk.Slot destination(
+      Overlay state, TrashPermissions permissions, PathWalk walk, TrashedInode row)
       throws RejectedException {
     if (target.isPresent()) {
       if (target.get().namespace() != namespace) {
@@ -97,14 +102,24 @@ public record RestoreTrash(
       }
       return walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
     }
-    if (permissions.ancestryOf(row).filter(TrashPermissions.Ancestry::inPlace).isEmpty()) {
+    Optional<TrashPermissions.Ancestry> origin =
+        permissions.ancestryOf(row).filter(TrashPermissions.Ancestry::isRestorable);
+    if (origin.isEmpty()) {
       throw notFound(
           "The parent directory of \""
               + row.name()
               + "\" was also deleted; restore it first or specify a destination");
     }
+    List<Name> missing = new ArrayList<>();
+    TrashPermissions.Ancestry existing = origin.get();
+    for (; !existing.inPlace(); existing = existing.parent().orElseThrow()) {
+      missing.add(VersionName.of(existing.directory()).name());
+    }
+    Inode parent =
+        new ImplicitDirectories(state, caller, nowNanos)
+            .create(existing.directory(), missing.reversed());
     return walk.resolveSlot(
-        new FileTarget(namespace, row.parent(), List.of(row.name())), ErrorCode.ALREADY_EXISTS);
+        new FileTarget(namespace, parent.id(), List.of(row.name())), ErrorCode.ALREADY_EXISTS);
   }
 
   private String notFoundMessage() {

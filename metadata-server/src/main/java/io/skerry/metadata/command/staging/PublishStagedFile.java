@@ -14,6 +14,7 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -63,7 +64,8 @@ public record PublishStagedFile(
     Inode linked = file.withLinks(1).withCtime(nowNanos).withExtras(file.extras().withQuota(quota));
     if (attributes.inherit()) {
       linked =
-          new Inodes(state, nowNanos).inherit(caller, slot.directory(), linked, attributes.mode());
+          new Inodes(state, nowNanos)
+              .inherit(caller, slot.directory(), linked, Mode.of(attributes.mode()));
     }
     state.delete(staged.key());
     attributes.apply(state, caller, linked, nowNanos);

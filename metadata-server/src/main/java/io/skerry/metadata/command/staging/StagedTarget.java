@@ -5,6 +5,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -23,6 +24,13 @@ public record StagedTarget(
   /// The user's other credentials stage files under the same uid.
   boolean isInScope(StateReader state, Inode file) {
     return new PathWalk(state, caller).isInScope(file, /* open= */ false);
+  }
+
+  /// Like [#resolve], and ends the staging. The caller must give the file a name or another owner.
+  public Inode take(Overlay state) throws RejectedException {
+    Inode file = resolve(state);
+    state.delete(key());
+    return file;
   }
 
   /// Returns the file, provided that it is still staged and no other writer has changed it.

@@ -43,6 +43,7 @@ public final class NamespacePurgePlanner {
     return switch (table) {
       case FEED_TIMELINE, COMPACTION_CANDIDATE, QUOTA_SCAN, PENDING_REENCRYPTION -> true;
       // Removed by a step of their own.
+      case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> false;
       case TRASH, STAGED, FEED, COUNTER, REENCRYPTION, NAMESPACE, MIRROR -> false;
       // Removed with the inodes.
       case INODE, DENTRY, EXTENT, LINK_NAME, EXTENDED_ATTRIBUTE, DETACHED, DIRECTORY_QUOTA -> false;
@@ -79,9 +80,20 @@ public final class NamespacePurgePlanner {
         > state.counter(Counter.Kind.FEED_TRIMMED, namespace)) {
       return Optional.of(new TrimFeed(namespace, Long.MAX_VALUE));
     }
-    List<RowKey<?>> keys =
-        isCollected(state) ? remainder(state, maxRows) : page(state, Table.STAGED, maxRows);
+    List<RowKey<?>> keys = owners(state, maxRows);
+    if (keys.isEmpty() && isCollected(state)) {
+      keys = remainder(state, maxRows);
+    }
     return keys.isEmpty() ? Optional.empty() : Optional.of(new PurgeNamespaceRows(nowNanos, keys));
+  }
+
+  /// Returns rows that keep inodes or deleted directories from being collected.
+  private List<RowKey<?>> owners(StateReader state, int maxRows) {
+    return Stream.of(Table.STAGED, Table.UPLOAD_PART, Table.MULTIPART_UPLOAD, Table.DELETE_MARKER)
+        .map(table -> page(state, table, maxRows))
+        .filter(keys -> !keys.isEmpty())
+        .findFirst()
+        .orElse(List.of());
   }
 
   private boolean isCollected(StateReader state) {

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
@@ -76,6 +77,13 @@ final class VersionExpiryPlanner {
 
   private List<Long> expired(StateReader state, Namespace settings, Optional<Instant> now) {
     List<FileVersion> page = RestorePoints.versions(state, oldest, VERSIONS_PER_STEP);
+    if (page.isEmpty() && Namespaces.isDeleted(state, namespace)) {
+      return RestorePoints.versions(
+              state, RestorePointIndex.permanentVersions(namespace), VERSIONS_PER_STEP)
+          .stream()
+          .map(FileVersion::generation)
+          .toList();
+    }
     if (!page.isEmpty()) {
       oldest = oldest.after(RestorePointIndex.version(namespace, page.getFirst().generation() - 1));
     }

@@ -185,14 +185,14 @@ public record Inode(
     copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
     copy.size = changedSize;
     copy.version = version + 1;
-    copy.extras = extras.withAppends(0).withLastWrite(LastWrite.UNKNOWN);
+    copy.extras = extras.withNewData(0);
     return copy.build();
   }
 
   /// Like {@link #withContent}, for a change that only appends.
   public Inode withAppended(long changedSize, long nanos) {
     return withContent(changedSize, nanos, nanos)
-        .withExtras(extras.withAppends(extras.appends() + 1).withLastWrite(LastWrite.UNKNOWN));
+        .withExtras(extras.withNewData(extras.appends() + 1));
   }
 
   /// Returns whether the file has at most been appended to since `openedVersion`, so that readers
@@ -213,6 +213,14 @@ public record Inode(
     Copy copy = new Copy();
     copy.extras = changed;
     return copy.build();
+  }
+
+  public ObjectAttributes object() {
+    return extras.object();
+  }
+
+  public Inode withObject(ObjectAttributes changed) {
+    return withExtras(extras.withObject(changed));
   }
 
   /// Returns a copy that records that the same data now resides in other chunks.

@@ -16,6 +16,7 @@ package io.skerry.metadata.model.file;
 /// @param appends number of consecutive latest versions that only appended data
 /// @param holeBytes lower bound on the number of the file's bytes that no extent covers
 /// @param lastWrite the author of a file's content
+/// @param object the fields for S3 clients
 public record InodeExtras(
     long device,
     long acl,
@@ -28,12 +29,26 @@ public record InodeExtras(
     boolean keyExposed,
     long appends,
     long holeBytes,
-    LastWrite lastWrite) {
+    LastWrite lastWrite,
+    ObjectAttributes object) {
   public static final InodeExtras NONE = of(0, 0, 0);
 
   /// Creates the extras of a new inode.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
-    return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0, 0, LastWrite.UNKNOWN);
+    return new InodeExtras(
+        device,
+        acl,
+        defaultAcl,
+        0,
+        "",
+        0,
+        0,
+        0,
+        false,
+        0,
+        0,
+        LastWrite.UNKNOWN,
+        ObjectAttributes.NONE);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -102,6 +117,23 @@ public record InodeExtras(
     return copy.build();
   }
 
+  InodeExtras withObject(ObjectAttributes changed) {
+    Copy copy = new Copy();
+    copy.object = changed;
+    return copy.build();
+  }
+
+  /// Returns a copy for the next data version.
+  ///
+  /// @param appended the new value of `appends`
+  InodeExtras withNewData(long appended) {
+    Copy copy = new Copy();
+    copy.appends = appended;
+    copy.lastWrite = LastWrite.UNKNOWN;
+    copy.object = ObjectAttributes.NONE;
+    return copy.build();
+  }
+
   /// A mutable copy of the components that the `with` methods change.
   private final class Copy {
     long acl = acl();
@@ -115,6 +147,7 @@ public record InodeExtras(
     long appends = appends();
     long holeBytes = holeBytes();
     LastWrite lastWrite = lastWrite();
+    ObjectAttributes object = object();
 
     InodeExtras build() {
       return new InodeExtras(
@@ -129,7 +162,8 @@ public record InodeExtras(
           keyExposed,
           appends,
           holeBytes,
-          lastWrite);
+          lastWrite,
+          object);
     }
   }
 }

@@ -5,8 +5,10 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.AccessControl;
+import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A restore point that covers one regular file.
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 /// @param createdNanos when the content became history
 /// @param ancestors the distinct permissions of the directories that restricted access at that time
 /// @param author the uid that wrote the content; retention counts each author separately
+/// @param object present if a versioned directory keeps it until a user deletes it
 public record FileVersion(
     int namespace,
     InodeId inode,
@@ -22,15 +25,22 @@ public record FileVersion(
     List<VersionName> names,
     long createdNanos,
     List<AccessControl> ancestors,
-    int author)
+    int author,
+    Optional<ObjectVersion> object)
     implements RestorePoint {
   public FileVersion {
     ancestors = List.copyOf(ancestors);
     names = List.copyOf(names);
   }
 
+  /// Returns whether the namespace's retention policy does not apply.
+  public boolean isPermanent() {
+    return object.isPresent();
+  }
+
   public FileVersion withNames(List<VersionName> changed) {
-    return new FileVersion(namespace, inode, generation, changed, createdNanos, ancestors, author);
+    return new FileVersion(
+        namespace, inode, generation, changed, createdNanos, ancestors, author, object);
   }
 
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {
@@ -54,14 +64,20 @@ public record FileVersion(
 
   @Override
   public List<RestorePointIndex> indexRows() {
+    // Retention finds versions by age and by author, so permanent ones are indexed elsewhere.
     return Stream.concat(
-            Stream.of(RestorePointIndex.version(namespace, generation)),
+            Stream.of(
+                isPermanent()
+                    ? RestorePointIndex.permanentVersion(namespace, generation)
+                    : RestorePointIndex.version(namespace, generation)),
             names.stream()
                 .flatMap(
                     name ->
                         Stream.of(
                             RestorePointIndex.versionName(this, name),
-                            RestorePointIndex.versionAuthor(this, name))))
+                            isPermanent()
+                                ? RestorePointIndex.objectVersion(this, name)
+                                : RestorePointIndex.versionAuthor(this, name))))
         .map(index -> new RestorePointIndex(index, key()))
         .toList();
   }

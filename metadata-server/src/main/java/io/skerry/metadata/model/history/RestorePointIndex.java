@@ -19,6 +19,8 @@ public record RestorePointIndex(
   private static final int VERSION_GENERATION = 3;
   private static final int VERSION_NAME = 4;
   private static final int VERSION_AUTHOR = 5;
+  private static final int PERMANENT_GENERATION = 6;
+  private static final int OBJECT_VERSION = 7;
 
   public static RowKey<RestorePointIndex> snapshotName(int namespace, Name name) {
     return prefix(namespace, SNAPSHOT_NAME).raw(name.utf8()).key(Table.RESTORE_POINT_INDEX);
@@ -39,7 +41,47 @@ public record RestorePointIndex(
         .key(Table.RESTORE_POINT_INDEX);
   }
 
-  /// Returns the range of a namespace's file versions, oldest first.
+  public static RowKey<RestorePointIndex> permanentVersion(int namespace, long generation) {
+    return prefix(namespace, PERMANENT_GENERATION).int64(generation).key(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of a namespace's permanent file versions, oldest first.
+  public static RowRange<RestorePointIndex> permanentVersions(int namespace) {
+    return prefix(namespace, PERMANENT_GENERATION).range(Table.RESTORE_POINT_INDEX);
+  }
+
+  static RowKey<RestorePointIndex> objectVersion(FileVersion version, VersionName name) {
+    return objectPrefix(version.namespace(), name)
+        .int64(~version.object().orElseThrow().sequence())
+        .int64(~version.generation())
+        .key(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of the permanent file versions in one directory, by name.
+  public static RowRange<RestorePointIndex> objectVersions(int namespace, InodeId directory) {
+    return prefix(namespace, OBJECT_VERSION)
+        .int64(directory.value())
+        .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of a name's permanent file versions with a sequence number up to `newest`,
+  /// newest first.
+  public static RowRange<RestorePointIndex> objectVersions(
+      int namespace, VersionName name, long newest) {
+    return new RowRange<>(
+        Table.RESTORE_POINT_INDEX,
+        objectPrefix(namespace, name).build(),
+        objectPrefix(namespace, name).int64(~newest).build());
+  }
+
+  private static KeyBytes objectPrefix(int namespace, VersionName name) {
+    return prefix(namespace, OBJECT_VERSION)
+        .int64(name.directory().value())
+        .raw(name.name().utf8())
+        .int8(0);
+  }
+
+  /// Returns the range of a namespace's file versions that are not permanent, oldest first.
   public static RowRange<RestorePointIndex> versions(int namespace) {
     return prefix(namespace, VERSION_GENERATION).range(Table.RESTORE_POINT_INDEX);
   }
@@ -77,7 +119,7 @@ public record RestorePointIndex(
         KeyBytes.read(key.bytes(), key.bytes().length - Long.BYTES - Integer.BYTES, Integer.BYTES);
   }
 
-  /// Returns the name in a [#versionName] or [#versionAuthor] entry.
+  /// Returns the name in an entry of an index by name.
   public VersionName toVersionName() {
     byte[] bytes = key.bytes();
     int start = Integer.BYTES + 1 + Long.BYTES;

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
@@ -53,6 +54,7 @@ public final class Audit implements ServerInterceptor {
           ShareServiceGrpc.SERVICE_NAME,
           TrashServiceGrpc.SERVICE_NAME,
           VersionServiceGrpc.SERVICE_NAME,
+          ObjectServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME,
           FeedServiceGrpc.SERVICE_NAME);
 

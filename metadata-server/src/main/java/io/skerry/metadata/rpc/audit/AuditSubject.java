@@ -30,6 +30,10 @@ final class AuditSubject {
           "size",
           "name",
           "target",
+          "object_key",
+          "version_id",
+          "upload_id",
+          "prefix",
           "until_millis",
           "number",
           "numbers");

@@ -24,6 +24,7 @@ public final class ImpersonationInterceptor implements ServerInterceptor {
           "skerry.rpc.v1.SnapshotService",
           "skerry.rpc.v1.ShareService",
           "skerry.rpc.v1.VersionService",
+          "skerry.rpc.v1.ObjectService",
           "skerry.rpc.v1.TrashService");
 
   @Override

@@ -12,7 +12,9 @@ import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.types.ChunkId;
@@ -101,6 +103,34 @@ final class ReadCalls {
           return withHandle(reply, opened, caller, ttlMillis);
         },
         (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
+  }
+
+  /// Opens a file that the caller has reached by another request, in the same view.
+  OpenFileReply openAuthorized(
+      View view,
+      FileCalls.ResolvedFile resolved,
+      Inode file,
+      String site,
+      OpenForRead.InlineSource source)
+      throws RejectedException {
+    Caller caller = resolved.caller();
+    FileTarget target = new FileTarget(file.namespace(), file.id(), List.of());
+    OpenForRead.Content content =
+        new OpenForRead(caller, target, /* alreadyOpen= */ true, 0, DEFAULT_PAGE_EXTENTS, 0)
+            .execute(view, source);
+    OpenFileReply reply =
+        replies
+            .open(
+                view,
+                content,
+                new ReadGrants.Reader(caller, site),
+                resolver.snapshot(),
+                view.index())
+            .toBuilder()
+            .setChunksProof(proof(file, content))
+            .setOpenFileLeaseMillis((int) resolved.location().replica().openFiles().ttlMillis())
+            .build();
+    return withHandle(reply, file, caller, ReadHandles.TTL_MILLIS);
   }
 
   /// Allows stale reads only for a plain open by path, because only the leader tracks open-file

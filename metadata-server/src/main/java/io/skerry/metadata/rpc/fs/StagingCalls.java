@@ -23,10 +23,12 @@ import io.skerry.proto.rpc.ExtendStagedFileRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.PublishStagedFileRequest;
 import io.skerry.proto.rpc.ReplaceWithStagedFileRequest;
+import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StageFileReply;
 import io.skerry.proto.rpc.StageFileRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -61,14 +63,23 @@ final class StagingCalls {
             request.getResume(),
             keys.newFileKey(resolved.location().namespace()),
             content.allocationRequest(request.getId(), request.getChunks()));
+    submitStage(resolved, request.getId(), command, call);
+  }
+
+  /// Submits a command that has the outcome of [StageFile].
+  void submitStage(
+      FileCalls.ResolvedFile resolved,
+      RequestId id,
+      ClientCommand command,
+      Responses.PendingCall<StageFileReply> call) {
     files.submit(
         resolved,
-        request.getId(),
+        id,
         command,
         call,
         (applied, view) -> {
           List<Long> ids = applied.outcome().ids();
-          var writer = new Replies.Writer(request.getId().getSession(), resolver.snapshot());
+          var writer = new Replies.Writer(id.getSession(), resolver.snapshot());
           return StageFileReply.newBuilder()
               .setHandle(
                   replies.writeHandle(
@@ -187,13 +198,18 @@ final class StagingCalls {
     if (file.names().isEmpty()) {
       throw RpcException.invalid("a staged file must be identified by its future path");
     }
+    return target(staged, resolved, file.names().getLast());
+  }
+
+  /// @param name the last component of the file's future path
+  static StagedTarget target(StagedFileRef staged, FileCalls.ResolvedFile resolved, Name name) {
     return new StagedTarget(
         resolved.caller(),
         new StagedInode.Destination(
-            file.namespace(),
+            resolved.target().namespace(),
             RequestMapper.inode(staged.getDirectory()),
             resolved.caller().uid(),
-            file.names().getLast()),
+            name),
         RequestMapper.inode(staged.getInode()),
         staged.getVersion());
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.state.ClusterMap;
@@ -60,7 +61,9 @@ public final class StoragePressure {
     return state.counter(Counter.Kind.TRASH, namespace)
             > state.counter(Counter.Kind.TRASH_TRIMMED, namespace)
         || (state.counter(Counter.Kind.FILE_VERSIONS, namespace) > 0
-            && state.counter(Counter.Kind.HISTORY_BYTES, namespace) > 0);
+            && state.counter(Counter.Kind.HISTORY_BYTES, namespace) > 0
+            && (state.counter(Counter.Kind.OBJECT_VERSION, namespace) == 0
+                || !state.scan(RestorePointIndex.versions(namespace), 1).isEmpty()));
   }
 
   /// Returns whether the nodes are full, but evicting this group's history is about to free space.

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.history.DeletedRestorePoint;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePoint;
@@ -71,7 +72,13 @@ public final class RestorePoints {
   }
 
   public static Optional<FileVersion> version(StateReader state, int namespace, long generation) {
-    return resolve(state, RestorePointIndex.version(namespace, generation), FileVersion.class);
+    return resolve(state, RestorePointIndex.version(namespace, generation), FileVersion.class)
+        .or(
+            () ->
+                resolve(
+                    state,
+                    RestorePointIndex.permanentVersion(namespace, generation),
+                    FileVersion.class));
   }
 
   /// Returns up to `limit` file versions from a range of [RestorePointIndex#versions].
@@ -120,12 +127,19 @@ public final class RestorePoints {
   /// Creates a version of a regular file as it was before the current command.
   public static FileVersion createVersion(
       Overlay state, Inode file, InodeId directory, Name name, long nowNanos) {
-    return createVersion(state, file, List.of(new VersionName(directory, name)), nowNanos);
+    return createVersion(
+        state, file, List.of(new VersionName(directory, name)), nowNanos, Optional.empty());
   }
 
   /// Creates a version with several names, of which the last is the file's present one.
+  ///
+  /// @param object see [FileVersion#object]
   public static FileVersion createVersion(
-      Overlay state, Inode file, List<VersionName> names, long nowNanos) {
+      Overlay state,
+      Inode file,
+      List<VersionName> names,
+      long nowNanos,
+      Optional<ObjectVersion> object) {
     long generation = state.next(Counter.Kind.GENERATION, file.namespace());
     FileVersion version =
         new FileVersion(
@@ -135,7 +149,8 @@ public final class RestorePoints {
             names,
             nowNanos,
             HistoryPermissions.ancestors(state.forHistory(), file, names.getLast().directory()),
-            LastWrite.of(file).uid());
+            LastWrite.of(file).uid(),
+            object);
     insert(state, version);
     return version;
   }

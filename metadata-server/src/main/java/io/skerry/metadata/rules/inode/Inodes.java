@@ -115,8 +115,8 @@ public final class Inodes {
   }
 
   /// Returns a file with the group, mode and ACL that it would get if created in `directory` now.
-  public Inode inherit(Caller caller, Inode directory, Inode file, int mode) {
-    Spec spec = Spec.plain(FileType.REGULAR, Mode.of(mode));
+  public Inode inherit(Caller caller, Inode directory, Inode file, Mode mode) {
+    Spec spec = Spec.plain(FileType.REGULAR, mode);
     AclRules.Inherited permissions = initialPermissions(directory, spec);
     Acls acls = new Acls(state, directory.namespace());
     long acl = acls.acquire(permissions.entries());
@@ -150,6 +150,17 @@ public final class Inodes {
       return;
     }
     delete(inode);
+  }
+
+  /// Deletes an unlinked file even if it is open. A large one is purged in part now, so that quota
+  /// is available to the same command, and the rest in the background.
+  public void discard(Inode unlinked) {
+    Inode file = releaseKey(unlinked);
+    if (new FileContent(state, file, nowNanos).purge(MAX_IMMEDIATE_EXTENTS)) {
+      delete(file);
+    } else {
+      detach(file);
+    }
   }
 
   /// Releases the file's key, after which the file can no longer be accessed.

@@ -3,7 +3,6 @@ package io.skerry.metadata.rules.inode;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.session.Session;
-import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -47,17 +46,10 @@ public final class StagedFiles {
             || state.get(row.inodeKey()).orElseThrow().times().ctimeNanos() < cutoffNanos);
   }
 
-  /// Deletes a staged file even if it is open. A large one is purged in part now, so that quota is
-  /// available to the same command, and the rest in the background.
+  /// Deletes a staged file even if it is open.
   public static void discard(Overlay state, StagedInode row, long nowNanos) {
     state.delete(row.key());
-    Inodes inodes = new Inodes(state, nowNanos);
-    Inode file = inodes.releaseKey(state.get(row.inodeKey()).orElseThrow());
-    if (new FileContent(state, file, nowNanos).purge(Inodes.MAX_IMMEDIATE_EXTENTS)) {
-      inodes.delete(file);
-    } else {
-      inodes.detach(file);
-    }
+    new Inodes(state, nowNanos).discard(state.get(row.inodeKey()).orElseThrow());
   }
 
   /// Checks that the caller may create a file in the slot, replacing its entry if there is one.

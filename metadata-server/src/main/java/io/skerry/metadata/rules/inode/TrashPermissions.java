@@ -44,6 +44,18 @@ public final class TrashPermissions {
   /// @param watermark the highest trash watermark of the directory and its ancestors
   public record Ancestry(
       Inode directory, Optional<Ancestry> parent, PathRole role, boolean inPlace, long watermark) {
+    /// Returns whether an entry can return here: the directory is in place, or it only existed for
+    /// S3 keys and can be created again.
+    public boolean isRestorable() {
+      Ancestry current = this;
+      while (!current.inPlace()
+          && ImplicitDirectories.isDisposable(
+              current.directory(), current.parent().orElseThrow().directory())) {
+        current = current.parent().orElseThrow();
+      }
+      return current.inPlace();
+    }
+
     /// Returns the path from the namespace root, or empty if it exceeds the maximum length.
     /// Computed on demand because trees may be thousands of levels deep.
     public Optional<String> path() {

@@ -110,13 +110,13 @@ public final class PathWalk {
   }
 
   /// Fails unless the caller has the role on a directory that it has reached.
-  private void requireRole(Inode directory, NamespaceRole needed) throws RejectedException {
+  public void requireRole(Inode directory, NamespaceRole needed) throws RejectedException {
     if (!hasRole(directory, needed)) {
       throw denial(directory, needed);
     }
   }
 
-  private boolean hasRole(Inode directory, NamespaceRole needed) throws RejectedException {
+  public boolean hasRole(Inode directory, NamespaceRole needed) throws RejectedException {
     return shared == null || shared.roleAt(directory).includes(needed);
   }
 
@@ -423,7 +423,7 @@ public final class PathWalk {
   }
 
   /// Checks search permission and looks up a name.
-  Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
+  public Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
     steps++;
     FileTypeChecks.requireDirectory(directory);
     if (shared == null) {

@@ -86,6 +86,7 @@ public final class HistoryPermissions {
       case InodeId.FILE_VERSION_VIEW -> {
         StateReader live = state.forHistory();
         yield live.get(RestorePointIndex.version(inode.namespace(), id.number()))
+            .or(() -> live.get(RestorePointIndex.permanentVersion(inode.namespace(), id.number())))
             .map(entry -> (FileVersion) live.get(entry.target()).orElseThrow())
             .filter(version -> isAllowed(version, inode, bits))
             .isPresent();

@@ -2,9 +2,11 @@ package io.skerry.metadata.rules.version;
 
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.history.DeletedDentry;
 import io.skerry.metadata.model.history.DeletedDirectory;
 import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.InodeId;
@@ -12,13 +14,15 @@ import java.util.Optional;
 
 /// Maintains [DeletedDirectory] rows, so that paths into deleted trees still lead to versions.
 public record DeletedDirectories(Overlay state, int namespace) {
-  /// Maximum number of deleted directories with the same path and owner whose versions are kept.
+  /// Maximum number of deleted directories with the same path and owner whose versions are kept,
+  /// outside versioned directories.
   static final int MAX_PER_NAME = 16;
 
   /// Records a directory that is about to lose its name, if there can be versions below it.
   void record(Dentry entry, Inode directory, boolean versionsPending) {
     if (directory.children() > 0 || hasHistory(directory.id())) {
       state.scanAll(DeletedDentry.of(namespace, entry.parent().value(), entry.name())).stream()
+          .filter(_ -> !isVersioned(directory))
           .filter(it -> owner(it) == directory.ownership().uid())
           .skip(MAX_PER_NAME - 1)
           .forEach(this::discard);
@@ -62,13 +66,20 @@ public record DeletedDirectories(Overlay state, int namespace) {
     }
   }
 
+  boolean isVersioned(Inode directory) {
+    return VersionedDirectories.of(state, namespace, directory.id())
+        != ObjectAttributes.Versioning.NEVER_ENABLED;
+  }
+
   private int owner(DeletedDentry entry) {
     return state.get(entry.childKey()).orElseThrow().last().ownership().uid();
   }
 
   private boolean hasHistory(InodeId id) {
     return !state.scan(RestorePointIndex.versions(namespace, id), 1).isEmpty()
-        || !state.scan(DeletedDentry.of(namespace, id.value()), 1).isEmpty();
+        || !state.scan(DeletedDentry.of(namespace, id.value()), 1).isEmpty()
+        || (VersionedDirectories.exist(state, namespace)
+            && !state.scan(DeleteMarker.of(namespace, id), 1).isEmpty());
   }
 
   private void insert(DeletedDirectory row) {

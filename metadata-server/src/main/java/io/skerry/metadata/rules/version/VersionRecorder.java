@@ -5,6 +5,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.history.DeletedDirectory;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.VersionName;
@@ -15,6 +16,7 @@ import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.ArrayDeque;
@@ -57,14 +59,21 @@ public final class VersionRecorder {
     this.directories = new DeletedDirectories(state, namespace);
   }
 
+  /// Returns whether any write in a namespace can create a version.
+  public static boolean isActive(StateReader state, int namespace) {
+    return VersionRetention.policy(state, namespace).isEnabled()
+        || VersionedDirectories.exist(state, namespace);
+  }
+
   /// Preserves a file or tree that a user is about to delete or replace.
   public void beforeRemoval(Caller caller, Dentry entry, Inode child, boolean trashed) {
-    if (!policy.isEnabled()) {
+    if (!isActive(state, namespace)) {
       return;
     }
     if (child.isDirectory()) {
       boolean complete = child.children() == 0 || keepTree(child);
-      directories.record(entry, child, !complete && !trashed);
+      // The trash expires, so it cannot stand in for the versions of a versioned directory.
+      directories.record(entry, child, !complete && (!trashed || directories.isVersioned(child)));
       return;
     }
     VersionName name = VersionName.of(entry);
@@ -74,7 +83,7 @@ public final class VersionRecorder {
         share(caller, child, name, new VersionName(next.parent(), next.name()));
       }
     }
-    keep(child, name);
+    keepRemoved(child, name);
   }
 
   /// Deletes the history of a file or tree that a user is about to delete permanently.
@@ -113,7 +122,7 @@ public final class VersionRecorder {
     } else if (child.isDirectory()) {
       directories.discard(child);
     } else if (pending) {
-      keep(child, VersionName.of(entry));
+      keepRemoved(child, VersionName.of(entry));
     }
   }
 
@@ -127,11 +136,19 @@ public final class VersionRecorder {
   }
 
   private boolean hasVersions() {
-    return state.counter(Counter.Kind.FILE_VERSIONS, namespace) > 0;
+    return state.counter(Counter.Kind.FILE_VERSIONS, namespace) > 0
+        || VersionedDirectories.exist(state, namespace);
   }
 
   /// Lets the history of a file follow it to its new name.
   public void afterRename(Caller caller, Inode file, VersionName from, VersionName to) {
+    if (isPermanent(file, from)) {
+      // The history stays with the key. A draft lives on under its final name.
+      if (!EditorNames.isTemporary(from.name()) || !file.object().etag().isEmpty()) {
+        keepPermanently(file, from);
+      }
+      return;
+    }
     if (!policy.isEnabled() || file.type() != FileType.REGULAR) {
       return;
     }
@@ -172,7 +189,7 @@ public final class VersionRecorder {
         } else if (child.isDirectory()) {
           pending.add(child);
         } else {
-          keep(child, VersionName.of(entry));
+          keepRemoved(child, VersionName.of(entry));
         }
       }
     }
@@ -181,8 +198,35 @@ public final class VersionRecorder {
 
   /// Adds the content that a file had before this command to the history of a name.
   public void keep(Inode file, VersionName name) {
-    if (create(file, name)) {
+    // Most writers create or truncate a file first, which is not a write of its own.
+    if (file.size() > 0 || !file.object().etag().isEmpty()) {
+      keepRemoved(file, name);
+    }
+  }
+
+  /// Like [#keep], for content that disappears as a whole. A versioned directory keeps it even if
+  /// it is empty.
+  public void keepRemoved(Inode file, VersionName name) {
+    if (isPermanent(file, name)) {
+      keepPermanently(file, name);
+    } else if (create(file, name)) {
       retention.trim(name, LastWrite.of(file).uid(), policy.count());
+    }
+  }
+
+  private boolean isPermanent(Inode file, VersionName name) {
+    return file.type() == FileType.REGULAR
+        && VersionedDirectories.keeps(state, file, name.directory());
+  }
+
+  private void keepPermanently(Inode file, VersionName name) {
+    Optional<ObjectVersion> version = Optional.of(file.object().version());
+    boolean exists =
+        VersionRetention.versionOf(state, file)
+            .filter(it -> it.object().equals(version) && it.names().contains(name))
+            .isPresent();
+    if (!exists && paths.canSearch(namespace, name.directory())) {
+      RestorePoints.createVersion(state, file, List.of(name), nowNanos, version);
     }
   }
 
@@ -197,10 +241,11 @@ public final class VersionRecorder {
       return false; // an open file in a permanently deleted tree
     }
     // A version of the same content is replaced, so that its age and permissions are current.
-    Optional<FileVersion> same = VersionRetention.versionOf(state, file);
+    Optional<FileVersion> same =
+        VersionRetention.versionOf(state, file).filter(it -> !it.isPermanent());
     same.ifPresent(it -> retention.setNames(it, List.of()));
     List<VersionName> names = withName(same.map(FileVersion::names).orElse(List.of()), name);
-    RestorePoints.createVersion(state, file, names, nowNanos);
+    RestorePoints.createVersion(state, file, names, nowNanos, Optional.empty());
     return true;
   }
 

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
@@ -71,7 +72,7 @@ public final class VersionRetention {
             .get(name.dentryKey(namespace))
             .flatMap(entry -> state.get(entry.childKey()))
             .flatMap(file -> versionOf(state, file))
-            .filter(version -> version.names().contains(name))
+            .filter(version -> !version.isPermanent() && version.names().contains(name))
             .map(FileVersion::author);
     int count = policy(state, namespace).count();
     Map<Integer, Integer> seen = new TreeMap<>();
@@ -142,6 +143,9 @@ public final class VersionRetention {
           removed++;
         }
       }
+      int markers = purgeMarkers(caller, name);
+      found += markers;
+      removed += markers;
       for (DeletedDentry entry :
           state.scanAll(DeletedDentry.of(namespace, name.directory().value(), name.name()))) {
         found++;
@@ -164,6 +168,33 @@ public final class VersionRetention {
                 .canSearch(namespace, name.directory(), NamespaceRole.WRITER));
   }
 
+  private int purgeMarkers(Caller caller, VersionName name) {
+    List<DeleteMarker> markers =
+        state.scan(DeleteMarker.of(namespace, name, Long.MAX_VALUE), MAX_SHARED).stream()
+            .filter(it -> canRemove(caller, it))
+            .toList();
+    markers.forEach(it -> state.delete(it.key()));
+    affected.add(name.directory());
+    return markers.size();
+  }
+
+  /// Returns whether the caller may delete a marker in a directory that the caller can reach.
+  public boolean canRemove(Caller caller, DeleteMarker marker) {
+    return new HistoryPermissions(state, caller)
+        .present(namespace, marker.name().directory())
+        .filter(
+            it ->
+                marker.uid() == caller.uid()
+                    ? Permissions.isAllowed(state, caller, it, Permissions.WRITE)
+                    : canRemoveAll(caller, it))
+        .isPresent();
+  }
+
+  /// Returns whether the caller may delete a version in a directory that the caller can reach.
+  public boolean canRemove(Caller caller, FileVersion version, VersionName name) {
+    return removable(caller, name).test(version);
+  }
+
   /// Returns the versions that may follow a file to another name. It omits those that the caller
   /// could purge only there, and those that would displace versions that the caller cannot purge.
   List<FileVersion> movable(Caller caller, Inode file, VersionName from, VersionName to) {
@@ -174,6 +205,7 @@ public final class VersionRetention {
             .map(FileVersion::author)
             .collect(Collectors.toCollection(TreeSet::new));
     return RestorePoints.versions(state, namespace, from)
+        .filter(it -> !it.isPermanent())
         .filter(removable(caller, from).or(it -> it.inode().equals(file.id())))
         .filter(it -> !protectedAuthors.contains(it.author()))
         .limit(MAX_SHARED)
@@ -213,7 +245,9 @@ public final class VersionRetention {
         boolean movedOut = !version.names().getLast().directory().equals(id);
         removeNames(version, it -> it.directory().equals(id) || (!movedOut && isVacant(it)));
       }
-      if (children.size() < PAGE && versions.size() < PAGE) {
+      List<DeleteMarker> markers = state.scan(DeleteMarker.of(namespace, id), PAGE);
+      markers.forEach(it -> state.delete(it.key()));
+      if (children.size() < PAGE && versions.size() < PAGE && markers.size() < PAGE) {
         directories.remove(id);
       }
       if (state.size() >= MAX_ROWS) {

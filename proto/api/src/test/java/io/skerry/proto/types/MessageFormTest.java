@@ -24,6 +24,7 @@ import io.skerry.proto.rpc.KeyServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
+import io.skerry.proto.rpc.ObjectServiceOuterClass;
 import io.skerry.proto.rpc.PeerServiceOuterClass;
 import io.skerry.proto.rpc.ShareServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
@@ -76,6 +77,7 @@ final class MessageFormTest {
           ShareServiceOuterClass.getDescriptor(),
           TrashServiceOuterClass.getDescriptor(),
           VersionServiceOuterClass.getDescriptor(),
+          ObjectServiceOuterClass.getDescriptor(),
           Mirror.getDescriptor(),
           MirrorServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),

@@ -42,6 +42,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.ShareService", USERS),
           Map.entry("skerry.rpc.v1.TrashService", USERS),
           Map.entry("skerry.rpc.v1.VersionService", USERS),
+          Map.entry("skerry.rpc.v1.ObjectService", USERS),
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
           Map.entry("skerry.rpc.v1.CredentialService", USERS),

@@ -49,6 +49,7 @@ import io.skerry.client.internal.namespace.SnapshotCalls;
 import io.skerry.client.internal.namespace.TrashCalls;
 import io.skerry.client.internal.namespace.TreeWalk;
 import io.skerry.client.internal.namespace.VersionCalls;
+import io.skerry.client.internal.object.RemoteBucket;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.read.ContentReader;
 import io.skerry.client.internal.read.ReaderHandle;
@@ -59,6 +60,7 @@ import io.skerry.client.internal.write.FileBatch;
 import io.skerry.client.internal.write.RemoteWriteDelegation;
 import io.skerry.client.internal.write.StagedWriter;
 import io.skerry.client.internal.write.WriterStream;
+import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.client.spi.WriteDelegation;
@@ -736,6 +738,11 @@ final class RemoteFileSystem implements FileSystem {
     }
     if (type == Gateway.class) {
       return type.cast(gateway.get());
+    }
+    if (type == Bucket.Source.class) {
+      Bucket.Source source =
+          directory -> new RemoteBucket(calls, data, locks, parseInNamespace(directory));
+      return type.cast(source);
     }
     if (type != CachedFiles.class) {
       throw new IllegalArgumentException("unsupported extension " + type.getName());

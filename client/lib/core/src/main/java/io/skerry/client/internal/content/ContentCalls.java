@@ -30,12 +30,14 @@ import io.skerry.proto.rpc.LeaseFilesReply;
 import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.RenewWriteGrantsReply;
 import io.skerry.proto.rpc.RenewWriteGrantsRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SetAttributesRequest;
+import io.skerry.proto.rpc.StageObjectRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -95,6 +97,22 @@ public final class ContentCalls {
   /// Creates or resumes a staged file.
   public Staged stage(RemotePath path, String tag, boolean resume) throws SkerryException {
     return new WriterFactory(calls, spares).stage(path, tag, resume);
+  }
+
+  /// Creates a staged file for an S3 object or part.
+  ///
+  /// @param request the request without its ID and chunks
+  public Staged stage(RemotePath path, StageObjectRequest.Builder request) throws SkerryException {
+    return new WriterFactory(calls, spares)
+        .stage(
+            path,
+            ObjectServiceGrpc.getStageObjectMethod(),
+            (id, chunks) -> request.setId(id).setChunks(chunks).build());
+  }
+
+  /// Returns the client's site; empty if unknown.
+  public String site() {
+    return site;
   }
 
   /// Pools allocated chunks for later writers. They must not have been sent to a storage node.

@@ -69,13 +69,20 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
             .setFile(path.reference(LinkPolicy.NO_FOLLOW))
             .setTag(tag)
             .setResume(resume);
+    return stage(
+        path,
+        NamespaceServiceGrpc.getStageFileMethod(),
+        (id, chunks) -> request.setId(id).setChunks(chunks).build());
+  }
+
+  /// @param request builds the request from its ID and the number of chunks to allocate
+  <Q> ContentCalls.Staged stage(
+      RemotePath path,
+      MethodDescriptor<Q, StageFileReply> method,
+      BiFunction<RequestId, Integer, Q> request)
+      throws SkerryException {
     SpareChunkPool.Checkout checkout = spares.checkout(path.namespace());
-    StageFileReply reply =
-        allocate(
-            path,
-            NamespaceServiceGrpc.getStageFileMethod(),
-            (id, chunks) -> request.setId(id).setChunks(chunks).build(),
-            checkout);
+    StageFileReply reply = allocate(path, method, request, checkout);
     return new ContentCalls.Staged(
         handle(path, reply.getHandle(), checkout, /* created= */ false), reply.getStaged());
   }

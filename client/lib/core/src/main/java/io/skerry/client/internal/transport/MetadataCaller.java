@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MetadataCaller {
   /// A client with fewer calls does not open a long-lived stream.
   private static final int MULTIPLEX_THRESHOLD = 16;
+
+  /// The calls for which a stream is a large part of the cost.
+  private static final Set<String> SMALL_OBJECT_METHODS =
+      Set.of(
+          ObjectServiceGrpc.getHeadObjectMethod().getFullMethodName(),
+          ObjectServiceGrpc.getPutObjectMethod().getFullMethodName(),
+          ObjectServiceGrpc.getDeleteObjectMethod().getFullMethodName());
 
   private static final String NAMESPACE_SERVICE = NamespaceServiceGrpc.SERVICE_NAME;
 
@@ -78,7 +86,8 @@ public final class MetadataCaller {
 
   private static boolean isMultiplexed(MethodDescriptor<?, ?> method) {
     return NAMESPACE_SERVICE.equals(method.getServiceName())
-        && !BULK_METHODS.contains(method.getFullMethodName());
+        ? !BULK_METHODS.contains(method.getFullMethodName())
+        : SMALL_OBJECT_METHODS.contains(method.getFullMethodName());
   }
 
   private synchronized RpcMultiplexer multiplexer() {

@@ -31,7 +31,7 @@ import java.util.Set;
 /// does not exist yet, the first commit creates it.
 final class CommitTracker {
   /// Errors that invalidate all preallocated keys.
-  private static final Set<ErrorCode> INVALID_KEY_ERRORS =
+  static final Set<ErrorCode> INVALID_KEY_ERRORS =
       Set.of(ErrorCode.NOT_ALLOCATED, ErrorCode.SESSION_LOST, ErrorCode.KEY_DESTROYED);
 
   /// After these errors, a cleanup request would only time out again.

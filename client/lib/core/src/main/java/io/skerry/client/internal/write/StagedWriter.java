@@ -77,6 +77,23 @@ public final class StagedWriter implements StagedFile {
         calls, path, ContentWriter.ofStaged(context, path, file), file.reference(), !tag.isEmpty());
   }
 
+  /// Writes a file that has been staged and cannot be resumed.
+  public static StagedWriter of(
+      DataContext context, MetadataCalls calls, RemotePath path, ContentCalls.Staged file) {
+    return new StagedWriter(
+        calls, path, ContentWriter.ofStaged(context, path, file), file.reference(), false);
+  }
+
+  /// Sends all data, and then a request that takes the file over.
+  public synchronized <R> R finishWith(Committer<StagedFileRef, R> committer)
+      throws SkerryException {
+    flush(/* resumePoint= */ false);
+    R reply = committer.commit(reference());
+    finished = true;
+    writer.close();
+    return reply;
+  }
+
   @Override
   public synchronized long position() {
     return position;

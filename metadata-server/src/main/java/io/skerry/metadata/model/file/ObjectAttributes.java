@@ -1,0 +1,75 @@
+package io.skerry.metadata.model.file;
+
+import io.skerry.metadata.model.KeyBytes;
+import java.util.List;
+import java.util.UUID;
+
+/// The fields of an inode that serve S3 clients (ADR 0050). A change to a file's data resets them.
+///
+/// @param etag the ETag that the writer supplied; empty if there is none
+/// @param checksum the writer's checksum, in the gateway's format; empty if there is none
+/// @param parts the part sizes of a multipart object; empty for other objects
+/// @param kind how a directory appears as a key
+/// @param versioning the setting of a directory, which applies to its whole tree
+public record ObjectAttributes(
+    String etag,
+    String checksum,
+    List<PartRun> parts,
+    ObjectVersion version,
+    DirectoryKind kind,
+    Versioning versioning) {
+  public static final ObjectAttributes NONE = ofContent("", "", List.of());
+
+  /// Consecutive parts of the same size in bytes.
+  public record PartRun(long size, int count) {}
+
+  /// The ordinals are persisted.
+  public enum DirectoryKind {
+    /// A common prefix, even while it is empty.
+    ORDINARY,
+    /// Created for the keys below it, and deleted with the last of them.
+    IMPLICIT,
+    /// Also an empty object, whose key ends in `/`.
+    MARKER
+  }
+
+  /// The ordinals are persisted. Of the settings along a path, the last constant applies.
+  public enum Versioning {
+    NEVER_ENABLED,
+    SUSPENDED,
+    ENABLED
+  }
+
+  public ObjectAttributes {
+    parts = List.copyOf(parts);
+  }
+
+  public static ObjectAttributes ofContent(String etag, String checksum, List<PartRun> parts) {
+    return new ObjectAttributes(
+        etag,
+        checksum,
+        parts,
+        ObjectVersion.NONE,
+        DirectoryKind.ORDINARY,
+        Versioning.NEVER_ENABLED);
+  }
+
+  /// Returns the ETag of a file without a supplied one. Its suffix tells S3 clients that it is not
+  /// an MD5 digest.
+  public static String derivedEtag(int namespace, long inode, long version) {
+    byte[] identity = new KeyBytes().int32(namespace).int64(inode).int64(version).build();
+    return UUID.nameUUIDFromBytes(identity).toString().replace("-", "") + "-1";
+  }
+
+  public ObjectAttributes withVersion(ObjectVersion changed) {
+    return new ObjectAttributes(etag, checksum, parts, changed, kind, versioning);
+  }
+
+  public ObjectAttributes withKind(DirectoryKind changed) {
+    return new ObjectAttributes(etag, checksum, parts, version, changed, versioning);
+  }
+
+  public ObjectAttributes withVersioning(Versioning changed) {
+    return new ObjectAttributes(etag, checksum, parts, version, kind, changed);
+  }
+}
