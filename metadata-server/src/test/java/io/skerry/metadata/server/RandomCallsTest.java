@@ -24,6 +24,7 @@ import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CredentialServiceGrpc;
+import io.skerry.proto.rpc.DeleteNamespaceRequest;
 import io.skerry.proto.rpc.EmptyTrashRequest;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.FileRef;
@@ -40,6 +41,7 @@ import io.skerry.proto.rpc.MirrorServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -183,6 +185,10 @@ final class RandomCallsTest {
       var _ = register(worker, heartbeat(Role.WORKER, "w1"));
       channelsByService.put(
           TaskServiceGrpc.SERVICE_NAME, channels(worker.clientContext(), InitSpec.Server::port));
+      channelsByService.put(
+          GatewayServiceGrpc.SERVICE_NAME,
+          channels(servers.join(token(Role.GATEWAY, "s3")).clientContext(), InitSpec.Server::port));
+      messages.preferValuesOf(RegisterGatewayRequest.newBuilder().setEndpoint("http://a").build());
       setUpStorageNode();
       setUpUnauthenticatedClient();
       messages.preferValuesOf(ListTrashRequest.newBuilder().setNamespace("demo").build());
@@ -317,6 +323,9 @@ final class RandomCallsTest {
       boolean isWorkerCall = schema.getService().getName().equals("TaskService");
       long sessionId = isRootCall ? rootSession : isWorkerCall ? workerSession : session;
       Message request = messages.generate(schema.getInputType(), id(sessionId));
+      if (isDeletionOfOwnNamespace(request)) {
+        return;
+      }
       MethodDescriptor<Message, Message> untyped =
           MethodDescriptor.<Message, Message>newBuilder()
               .setType(MethodDescriptor.MethodType.UNARY)
@@ -356,6 +365,12 @@ final class RandomCallsTest {
             ErrorCode.INTERNAL, LocalServers.code(refused), refused + " for " + description);
       }
       throw refused;
+    }
+
+    private static boolean isDeletionOfOwnNamespace(Message request) {
+      var type = request.getDescriptorForType();
+      return type.equals(DeleteNamespaceRequest.getDescriptor())
+          && request.getField(type.findFieldByName("namespace")).equals("demo");
     }
 
     /// The join port has a small message size limit, which gRPC itself enforces.

@@ -45,15 +45,17 @@ class P5DeviceTest {
       throws Exception {
     CliRun admin = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
     admin.succeed("user", "create", "traveler");
+    admin.succeed("mkdir", "/demo/traveler");
+    admin.succeed("chown", "traveler", "/demo/traveler");
     CliRun desktop = new CliRun(home.resolve("desktop"));
     desktop.succeed("join", admin.succeed("token", "create", "user", "traveler", "--note", "desk"));
     ClientConfig lost = join(cluster, Role.USER, "traveler", home);
     try (Skerry laptop = Skerry.connect(lost.withoutCaches())) {
       NewAccessToken token = laptop.cluster().createAccessToken("", "backup", Duration.ofHours(1));
-      Contents.write(laptop.files(), "/demo/traveler", Contents.of(1, LENGTH));
+      Contents.write(laptop.files(), "/demo/traveler/file", Contents.of(1, LENGTH));
       try (Skerry job =
               Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token.text(), TIMEOUT)));
-          FileReader reader = laptop.files().open("/demo/traveler")) {
+          FileReader reader = laptop.files().open("/demo/traveler/file")) {
         assertEquals(1, reader.read(0, new byte[1], 0, 1));
         String list = desktop.succeed("device", "list");
         assertTrue(list.contains("desk (this device)") && list.contains(LocalHost.name()), list);
@@ -64,13 +66,13 @@ class P5DeviceTest {
                 "revoked access token " + token.status().id() + " of traveler (backup)"),
             desktop.succeed("device", "revoke", deviceId(lost)).lines().toList());
 
-        awaitUnauthenticated(() -> laptop.files().stat("/demo/traveler"));
+        awaitUnauthenticated(() -> laptop.files().stat("/demo/traveler/file"));
         awaitUnauthenticated(() -> reader.read(LENGTH - 10, new byte[1], 0, 1));
-        awaitUnauthenticated(() -> job.files().stat("/demo/traveler"));
+        awaitUnauthenticated(() -> job.files().stat("/demo/traveler/file"));
         assertRefused(ErrorCode.UNAUTHENTICATED, () -> laptop.cluster().renewCertificate());
       }
     }
-    desktop.succeed("rm", "/demo/traveler");
+    desktop.succeed("rm", "/demo/traveler/file");
     assertFalse(desktop.succeed("device", "list", "--json").contains(deviceId(lost)));
   }
 
@@ -85,12 +87,12 @@ class P5DeviceTest {
     String unlimited = deviceId(join(cluster, Role.USER, "kiosk", home));
 
     kiosk.succeed("ls", "/demo/kiosk");
-    kiosk.assertReportsFailure(List.of("mkdir", "/demo/kiosk/new"), "Permission denied");
-    kiosk.assertReportsFailure(List.of("token", "create", "access", "--read-only"), "limited");
+    assertFails(kiosk, "Permission denied", "mkdir", "/demo/kiosk/new");
+    assertFails(kiosk, "limited", "token", "create", "access", "--read-only");
     kiosk.succeed("token", "create", "access", "--read-only", "--path", "/demo/kiosk");
     assertTrue(kiosk.succeed("token", "list").contains("/demo/kiosk"));
     assertFalse(kiosk.succeed("device", "list").contains(unlimited));
-    kiosk.assertReportsFailure(List.of("device", "revoke", unlimited), "that you may revoke");
+    assertFails(kiosk, "that you may revoke", "device", "revoke", unlimited);
   }
 
   @Test
@@ -110,5 +112,10 @@ class P5DeviceTest {
       assertTrue(ids.containsAll(List.of(alices, admins)), ids::toString);
       assertRefused(ErrorCode.NOT_PERMITTED, () -> all.revoke(CredentialKind.DEVICE, admins));
     }
+  }
+
+  private static void assertFails(CliRun cli, String reason, String... arguments) {
+    CliRun.Result result = cli.run(List.of(arguments));
+    assertTrue(result.exitCode() == 1 && result.err().contains(reason), result::toString);
   }
 }
