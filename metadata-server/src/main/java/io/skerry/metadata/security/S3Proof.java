@@ -34,7 +34,7 @@ public record S3Proof(String scope, String stringToSign, String signature) {
   private static final Pattern SCOPE = Pattern.compile("(\\d{8})/[^/\\n]{0,64}/s3/aws4_request");
 
   /// In a Version 2 URL, the expiry follows the method, Content-MD5 and Content-Type.
-  private static final Pattern URL_EXPIRY = Pattern.compile("(?:[^\\n]*\\n){3}(\\d{1,12})\\n");
+  private static final Pattern URL_EXPIRY = Pattern.compile("(?:[^\\n]*\\n){3}(\\d{1,16})\\n");
 
   private static final Pattern POLICY_EXPIRY =
       Pattern.compile("\"expiration\"\\s*:\\s*\"([^\"]{1,40})\"");

@@ -187,7 +187,7 @@ public final class BackupRestore extends Subcommand {
   private void printRestored(Path dir) {
     printLine("restored the backup in " + dir);
     printLine("users, permissions and revocations have reverted to the time of the backup;");
-    printLine("all join tokens and access tokens are invalid");
+    printLine("all join tokens and access tokens are invalid, as are newer devices and S3 keys");
   }
 
   private void printFinalSteps(Path admin) {
