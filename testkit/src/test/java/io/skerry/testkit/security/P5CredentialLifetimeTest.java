@@ -45,8 +45,10 @@ class P5CredentialLifetimeTest {
   @Test
   void keysAndDevicesSurviveRotationsAndRestore() throws Exception {
     try (LocalCluster cluster =
-            LocalCluster.start(new ClusterSpec(1, 1, 1, "192m"), directory.resolve("cluster"));
+            LocalCluster.start(new ClusterSpec(1, 0, 1, "192m"), directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin")) {
+      cluster.addStorageNode();
+      cluster.awaitStorageNodesUp(1);
       ClientConfig device = join(cluster, Role.USER, "alice", directory);
       try (Skerry alice = Skerry.connect(device);
           Skerry client = Skerry.connect(join(cluster, Role.GATEWAY, "s3", directory))) {
