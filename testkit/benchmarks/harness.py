@@ -149,6 +149,7 @@ def isolated(programs, warm):
         for variable in "SKERRY_CLUSTER", "SKERRY_AS", "SKERRY_CONFIG", "SKERRY_MIRROR_DIR":
             os.environ.pop(variable, None)
         os.environ["SKERRY_DIR"] = str(scratch / "server")
+        os.environ["SKERRY_NO_S3"] = "1"
         if warm:
             run(SKERRY, "warm")
         stack.callback(report)

@@ -14,6 +14,7 @@
   <logger name="com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage" level="ERROR"/>
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="OFF"/>
   <logger name="io.netty" level="WARN"/>
+  <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <!-- Suppress the stack trace for every client that disconnects during a response. -->
   <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>

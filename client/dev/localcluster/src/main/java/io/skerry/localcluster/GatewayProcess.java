@@ -103,6 +103,9 @@ public record GatewayProcess(LocalLayout layout) {
 
   /// Kills the gateway, which has no state to save.
   public void stop() throws IOException {
+    if (!pid().isAlive()) {
+      return;
+    }
     pid().pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
     new Deadline(STOP_TIMEOUT, "the S3 gateway to exit").await(() -> !pid().isAlive(), () -> {});
     pid().delete();

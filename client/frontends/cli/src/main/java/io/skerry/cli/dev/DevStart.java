@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
     header = "Start the local cluster, creating it if necessary.",
     description =
         "Without options, starts the existing cluster or standalone server. With options, converts"
-            + " a standalone server to a multi-process cluster and replicates its data.",
+            + " a standalone server to a multi-process cluster and replicates its data. Also starts an S3"
+            + " gateway, unless SKERRY_NO_S3 is set.",
     footer = {
       "  skerry dev start",
       "  skerry dev start --metadata 3 --storage 4 --sites 2",
@@ -64,7 +65,9 @@ public final class DevStart extends Subcommand {
       existing.ifPresent(this::requireMatchingOptions);
       new ClusterStart(cluster, new ShellLauncher(context())).run(plan);
     }
-    boolean s3 = new GatewayProcess(cluster.layout()).start(new ShellLauncher(context()));
+    boolean s3 =
+        context().variable("SKERRY_NO_S3").isEmpty()
+            && new GatewayProcess(cluster.layout()).start(new ShellLauncher(context()));
     AotTrainingLauncher.start(context(), cluster.layout().dir());
     printLine("");
     new StatusText(cluster).print(terminal());

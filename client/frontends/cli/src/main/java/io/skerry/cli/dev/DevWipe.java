@@ -34,8 +34,8 @@ public final class DevWipe extends Subcommand {
         () -> {
           StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
           standalone.awaitInitialized();
+          new GatewayProcess(cluster.layout()).stop();
           if (cluster.exists()) {
-            new GatewayProcess(cluster.layout()).stop();
             ClusterStop.stop(cluster.processes());
             new RelayController(cluster).stop();
           }
