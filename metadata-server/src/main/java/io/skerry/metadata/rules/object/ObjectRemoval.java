@@ -50,6 +50,9 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
     }
     Optional<Inode> file = path.object();
     Versioning versioning = path.versioning();
+    if (versioning == Versioning.SUSPENDED && !path.isBlocked()) {
+      removeNullVersion(path);
+    }
     if (file.isPresent()) {
       unlink(path, file.get());
     } else {
@@ -60,9 +63,6 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
       return ObjectVersion.NONE;
     }
     int namespace = path.target().namespace();
-    if (versioning == Versioning.SUSPENDED) {
-      removeNullVersion(path);
-    }
     Inode directory = new ObjectWriter(state, caller, nowNanos).createParents(path);
     ObjectVersion version = VersionedDirectories.next(state, namespace, versioning);
     state.put(
