@@ -24,7 +24,7 @@ export no_proxy=127.0.0.1
 
 fail() { echo "commands.sh: $*" >&2; exit 2; }
 quietly() { "$@" >"$D/output" 2>&1 9>&- || { tail "$D/output" >&2; fail "failed: $*"; }; }
-skerry() { SKERRY_DIR="$D/$system" "${LAUNCHER[$system]}" "$@"; }
+skerry() { SKERRY_NO_S3=1 SKERRY_DIR="$D/$system" "${LAUNCHER[$system]}" "$@"; }
 start() {
   for system in "${!LAUNCHER[@]}"; do
     [ "$WARM" = 0 ] || quietly skerry warm

@@ -23,7 +23,7 @@ import java.util.Optional;
 /// Finds the identity with which an S3 gateway runs. A gateway never serves as an administrator.
 public final class GatewayIdentity {
   /// The name of the gateways that are set up automatically.
-  public static final String NAME = "s3";
+  public static final String NAME = "s3-gateway";
 
   private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
 
@@ -45,7 +45,7 @@ public final class GatewayIdentity {
     if (!role.equals(Optional.of(Role.ADMIN))) {
       throw ProvisionException.of(
           "only an administrator or a gateway can serve S3; pass --as admin, or join with a token"
-              + " from: skerry token create gateway s3");
+              + " from: skerry token create gateway NAME");
     }
     Path files = dir.resolve("identity");
     Optional<ClientConfig> stored = read(caller, files).filter(GatewayIdentity::isAccepted);
