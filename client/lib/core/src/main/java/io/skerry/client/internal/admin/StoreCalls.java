@@ -26,8 +26,9 @@ final class StoreCalls implements Stores {
   /// Longer than a server waits for a store that does not respond.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The time in which the servers retry a store that was failing.
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(8);
+  /// The time in which the servers retry a store that was failing. A store that is added again keeps
+  /// its ID, so even its first reports can describe a problem that has been corrected.
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long POLL_MILLIS = 200;
 
@@ -51,7 +52,7 @@ final class StoreCalls implements Stores {
         calls.administer(
             StoreServiceGrpc.getAddStoreMethod(),
             id -> AddStoreRequest.newBuilder().setId(id).setStore(definition).build());
-    StoreSummary store = awaitChecks(spec.name(), reply.getCreated());
+    StoreSummary store = awaitChecks(spec.name());
     List<String> warnings = new ArrayList<>(reply.getWarningsList());
     for (StoreSummary.Server server : store.servers()) {
       if (server.problem().isPresent()) {
@@ -76,14 +77,14 @@ final class StoreCalls implements Stores {
     return new Added(store, warnings);
   }
 
-  private StoreSummary awaitChecks(String name, boolean created) throws SkerryException {
+  private StoreSummary awaitChecks(String name) throws SkerryException {
     long start = System.nanoTime();
     while (true) {
       StoreSummary store = get(name);
       Duration timeout =
           switch (store.state()) {
             case CHECKING -> CHECK_TIMEOUT;
-            case FAILING -> created ? Duration.ZERO : RECOVERY_TIMEOUT;
+            case FAILING -> RECOVERY_TIMEOUT;
             case OK, READ_ONLY -> Duration.ZERO;
           };
       if (System.nanoTime() - start >= timeout.toNanos()) {
