@@ -18,8 +18,10 @@ import io.skerry.client.s3.OpenObject;
 import io.skerry.client.s3.Part;
 import io.skerry.client.s3.Upload;
 import io.skerry.client.s3.WriteCondition;
+import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
@@ -84,6 +86,11 @@ class BucketTest {
       }
       bucket.delete("a/b/c", "", Optional.empty());
       assertFails(ErrorCode.NOT_FOUND, () -> alice.files().stat("/demo/bucket-sizes/a"));
+
+      put(bucket, "scope/f", new byte[0], WriteCondition.NONE);
+      TokenScope scope = Scopes.of(alice.files(), "/demo/bucket-sizes/scope", false);
+      bucket.delete("scope/f", "", Optional.empty());
+      assertEquals(scope.directory(), alice.files().stat("/demo/bucket-sizes/scope").inode());
       assertFails(
           ErrorCode.STALE,
           () ->

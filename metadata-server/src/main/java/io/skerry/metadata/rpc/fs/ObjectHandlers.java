@@ -7,6 +7,7 @@ import io.skerry.metadata.command.object.AbortUpload;
 import io.skerry.metadata.command.object.CompleteUpload;
 import io.skerry.metadata.command.object.CreateUpload;
 import io.skerry.metadata.command.object.DeleteObject;
+import io.skerry.metadata.command.object.KeepDirectory;
 import io.skerry.metadata.command.object.ObjectData;
 import io.skerry.metadata.command.object.PutObject;
 import io.skerry.metadata.command.object.PutPart;
@@ -53,6 +54,7 @@ import io.skerry.proto.rpc.GetVersioningReply;
 import io.skerry.proto.rpc.GetVersioningRequest;
 import io.skerry.proto.rpc.HeadObjectReply;
 import io.skerry.proto.rpc.HeadObjectRequest;
+import io.skerry.proto.rpc.KeepDirectoryRequest;
 import io.skerry.proto.rpc.ListBucketReply;
 import io.skerry.proto.rpc.ListBucketRequest;
 import io.skerry.proto.rpc.ListPartsReply;
@@ -105,6 +107,7 @@ public final class ObjectHandlers implements BindableService {
         .async(ObjectServiceGrpc.getSetObjectTagsMethod(), this::setTags)
         .unary(ObjectServiceGrpc.getGetVersioningMethod(), this::versioning)
         .async(ObjectServiceGrpc.getSetVersioningMethod(), this::setVersioning)
+        .async(ObjectServiceGrpc.getKeepDirectoryMethod(), this::keep)
         .async(ObjectServiceGrpc.getCreateUploadMethod(), this::createUpload)
         .unary(ObjectServiceGrpc.getListUploadsMethod(), this::listUploads)
         .unary(ObjectServiceGrpc.getListPartsMethod(), this::listParts)
@@ -289,6 +292,12 @@ public final class ObjectHandlers implements BindableService {
         new SetVersioning(
             mutations.nowNanos(), bucket.caller(), bucket.target(), request.getEnabled());
     files.submitForIndex(bucket, request.getId(), command, call);
+  }
+
+  private void keep(KeepDirectoryRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile bucket = files.resolve(request.getBucket());
+    files.submitForIndex(
+        bucket, request.getId(), new KeepDirectory(bucket.caller(), bucket.target()), call);
   }
 
   private void createUpload(CreateUploadRequest request, Responses.PendingCall<UploadInfo> call) {

@@ -1,14 +1,7 @@
 package io.skerry.client.admin;
 
-import io.skerry.client.FileStatus;
-import io.skerry.client.FileSystem;
-import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.types.CredentialKind;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -18,32 +11,6 @@ import java.util.List;
 ///
 /// Tokens come from [ClusterAdmin#createAccessToken], and devices from redeeming a join token.
 public interface Credentials {
-  /// Returns the scope that is limited to a directory. It follows the directory when that is moved.
-  ///
-  /// @param path a directory, a symbolic link to one, or `/` for all namespaces
-  /// @throws SkerryException NOT_FOUND; NOT_A_DIRECTORY
-  static TokenScope scopeOf(FileSystem files, String path, boolean readOnly)
-      throws SkerryException {
-    RemotePath parsed = RemotePath.parse(path);
-    if (parsed.isClusterRoot()) {
-      return new TokenScope(readOnly, "");
-    }
-    // Only a client can follow a link to another namespace, as that of an exported bucket is.
-    String target =
-        files
-            .stat(path, LinkPolicy.NO_FOLLOW)
-            .linkTarget()
-            .filter(it -> it.startsWith("/"))
-            .orElse(path);
-    FileStatus status = files.stat(target);
-    if (status.type() != FileType.DIRECTORY) {
-      throw new SkerryException(ErrorCode.NOT_A_DIRECTORY, path, path + ": Not a directory");
-    }
-    String namespace = RemotePath.parse(target).namespace();
-    return new TokenScope(
-        readOnly, namespace, status.inode() == InodeId.ROOT.value() ? 0 : status.inode());
-  }
-
   /// Creates a key with which S3 clients act as a user.
   ///
   /// @param user empty for the caller

@@ -4,8 +4,8 @@ import io.skerry.client.error.SkerryException;
 import java.util.List;
 import java.util.Optional;
 
-/// A directory tree seen as S3 objects. A key is the path of a regular file below the directory.
-/// A key that ends in `/` names a directory marker. Symbolic links and special files are neither
+/// A directory tree seen as S3 objects. A key is the path of a regular file below the directory. A
+/// key that ends in `/` names a directory marker. Symbolic links and special files are neither
 /// listed nor followed. Obtained from [Source]. Thread-safe.
 ///
 /// The server checks the caller's permissions. Every call may fail with STALE if the bucket's
@@ -83,12 +83,17 @@ public interface Bucket {
       String prefix, String delimiter, String after, String afterVersion, int limit)
       throws SkerryException;
 
+  /// Makes a directory that was created for the keys below it an ordinary one, which is not deleted
+  /// with the last of them. Has no effect on other directories. Requires write permission.
+  void keepDirectory() throws SkerryException;
+
   Versioning versioning() throws SkerryException;
 
   /// Enables or suspends versioning. Only the directory's owner may.
   void setVersioning(boolean enabled) throws SkerryException;
 
-  /// Starts a multipart upload, which belongs to the calling user and expires after seven idle days.
+  /// Starts a multipart upload, which belongs to the calling user and expires after seven idle
+  /// days.
   ///
   /// @param checksumAlgorithm see [Upload#checksumAlgorithm]
   Upload createUpload(String key, ObjectMetadata metadata, String checksumAlgorithm)

@@ -4,7 +4,7 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.Credentials;
+import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class CredentialOptions {
         context,
         directory.stream().toList(),
         skerry -> {
-          TokenScope scope = Credentials.scopeOf(skerry.files(), text, readOnly);
+          TokenScope scope = Scopes.of(skerry.files(), text, readOnly);
           // A scope has only the directory's inode ID, which means little in a listing.
           boolean describe = note.isEmpty() && scope.directory() != 0;
           action.run(skerry.cluster(), describe ? abbreviate(text) : note, scope);

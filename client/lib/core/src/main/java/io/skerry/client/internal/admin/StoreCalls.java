@@ -26,8 +26,8 @@ final class StoreCalls implements Stores {
   /// Longer than a server waits for a store that does not respond.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The time in which the servers retry a store that was failing. A store that is added again keeps
-  /// its ID, so even its first reports can describe a problem that has been corrected.
+  /// The time in which the servers retry a store that was failing. A store that is added again
+  /// keeps its ID, so even its first reports can describe a problem that has been corrected.
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long POLL_MILLIS = 200;

@@ -30,6 +30,7 @@ import io.skerry.proto.rpc.GetVersioningReply;
 import io.skerry.proto.rpc.GetVersioningRequest;
 import io.skerry.proto.rpc.HeadObjectReply;
 import io.skerry.proto.rpc.HeadObjectRequest;
+import io.skerry.proto.rpc.KeepDirectoryRequest;
 import io.skerry.proto.rpc.ListBucketReply;
 import io.skerry.proto.rpc.ListBucketRequest;
 import io.skerry.proto.rpc.ListPartsReply;
@@ -259,6 +260,12 @@ public final class RemoteBucket implements Bucket {
     return endsWithPrefix
         ? new Page<>(entries, prefixes.subList(0, prefixes.size() - 1), true)
         : new Page<>(entries.subList(0, entries.size() - 1), prefixes, true);
+  }
+
+  @Override
+  public void keepDirectory() throws SkerryException {
+    var request = KeepDirectoryRequest.newBuilder().setBucket(reference);
+    mutate("", ObjectServiceGrpc.getKeepDirectoryMethod(), id -> request.setId(id).build());
   }
 
   @Override

@@ -1,0 +1,64 @@
+package io.skerry.client.spi;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.s3.Bucket;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.TokenScope;
+import java.util.Set;
+
+/// Computes the scope of a new credential.
+public final class Scopes {
+  private static final Set<ErrorCode> REFUSALS =
+      Set.of(
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.ROLE_REFUSED,
+          ErrorCode.READ_ONLY,
+          ErrorCode.STALE);
+
+  private Scopes() {}
+
+  /// Returns the scope that is limited to a directory. It follows the directory when that is moved.
+  ///
+  /// @param path a directory, a symbolic link to one, or `/` for all namespaces
+  /// @throws SkerryException NOT_FOUND; NOT_A_DIRECTORY
+  public static TokenScope of(FileSystem files, String path, boolean readOnly)
+      throws SkerryException {
+    RemotePath parsed = RemotePath.parse(path);
+    if (parsed.isClusterRoot()) {
+      return new TokenScope(readOnly, "");
+    }
+    // Only a client can follow a link to another namespace, as that of an exported bucket is.
+    String target =
+        files
+            .stat(path, LinkPolicy.NO_FOLLOW)
+            .linkTarget()
+            .filter(it -> it.startsWith("/"))
+            .orElse(path);
+    FileStatus status = files.stat(target);
+    if (status.type() != FileType.DIRECTORY) {
+      throw new SkerryException(ErrorCode.NOT_A_DIRECTORY, path, path + ": Not a directory");
+    }
+    keep(files, target);
+    String namespace = RemotePath.parse(target).namespace();
+    return new TokenScope(
+        readOnly, namespace, status.inode() == InodeId.ROOT.value() ? 0 : status.inode());
+  }
+
+  /// A credential ends with its directory, which must therefore outlast the S3 objects in it.
+  private static void keep(FileSystem files, String directory) throws SkerryException {
+    try {
+      files.extension(Bucket.Source.class).at(directory).keepDirectory();
+    } catch (SkerryException e) {
+      // A user who cannot change the directory cannot prevent its deletion either.
+      if (!REFUSALS.contains(e.errorCode())) {
+        throw e;
+      }
+    }
+  }
+}
