@@ -65,7 +65,7 @@ class P5ScopedCallsTest {
 
   /// The other services must refuse every call except those in [#OTHER_CALLS].
   private static final String FILE_SERVICES =
-      "(Namespace|Session|Attribute|Lock|Feed|Trash|Version|Share|Snapshot)Service/.*";
+      "(Namespace|Session|Attribute|Lock|Feed|Trash|Version|Share|Snapshot|Object)Service/.*";
 
   private static final String NAMESPACE_WIDE_CALLS = ".*(Snapshots?|/SetShare|/SetDirectoryQuota)";
 
@@ -161,7 +161,8 @@ class P5ScopedCallsTest {
   private void createTree(FileSystem files) throws IOException {
     files.createDirectories(SCOPE, 0755);
     files.createDirectories(ROOT + "/up/out/hidden-directory", 0755);
-    List<String> names = List.of("hidden", "up/hidden", "up/out/hidden-file", "up/hidden-trash");
+    List<String> names =
+        List.of("up/out/plain", "up/hidden", "up/out/hidden-file", "up/hidden-trash");
     for (String name : names) {
       Contents.write(files, ROOT + "/" + name, Contents.of(1, HIDDEN_BYTES));
       Contents.overwrite(files, ROOT + "/" + name, Contents.of(2, HIDDEN_BYTES));
@@ -338,7 +339,7 @@ class P5ScopedCallsTest {
     private static boolean isUsuallyRequired(FieldDescriptor field) {
       return field
               .getName()
-              .matches("id|inode|namespace|session|salted_keys|name|staged|lock|share")
+              .matches("id|inode|namespace|session|salted_keys|name|object_key|staged|lock|share")
           || (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
               && field.getMessageType().getName().equals("FileRef")
               && field.getContainingOneof() == null);
@@ -369,6 +370,9 @@ class P5ScopedCallsTest {
     private String text(String field) {
       return switch (field) {
         case "namespace" -> NAMESPACE;
+        case "object_key", "prefix" ->
+            pick(List.of("file", "new", "link/plain", "up/out/plain", "in", "up/", "../out"));
+        case "upload_id", "version_id", "after_id" -> pick(List.of("0000000000000001", "null"));
         case "grantee" -> "user:bob";
         case "owner", "group", "user" -> "alice";
         default -> pick(List.of("s", "up", "user.a", "../out", "file"));

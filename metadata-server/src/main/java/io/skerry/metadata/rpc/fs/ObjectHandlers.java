@@ -230,7 +230,8 @@ public final class ObjectHandlers implements BindableService {
             request.getIfMatch(),
             request.getVersionId().isEmpty() || namespace.isErased()
                 ? Optional.empty()
-                : Optional.of(keys.newFileKey(namespace)));
+                : Optional.of(keys.newFileKey(namespace)),
+            resolver.snapshot().scopeDirectories(namespace.name()));
     files.submit(
         bucket,
         request.getId(),

@@ -36,9 +36,12 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Deletes objects and their versions.
-public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
+///
+/// @param scopes inode IDs of implicit directories that stay when they become empty
+public record ObjectRemoval(Overlay state, Caller caller, long nowNanos, Set<Long> scopes) {
   /// Deletes a key. In a versioned directory, a delete marker hides its content instead.
   ///
   /// @return the marker's version; `NONE` if none was created
@@ -241,6 +244,6 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
   }
 
   private void prune(ObjectPath path) throws RejectedException {
-    new ImplicitDirectories(state, caller, nowNanos).prune(path.directories());
+    new ImplicitDirectories(state, caller, nowNanos).prune(path.directories(), scopes);
   }
 }
