@@ -150,7 +150,7 @@ class P5ScopedCallsTest {
   private static FileRef path(String path) {
     return FileRef.newBuilder()
         .setNamespace(NAMESPACE)
-        .addAllNames(path.isEmpty() ? List.of() : List.of(path.split("/")))
+        .addAllNames(path.isEmpty() ? List.of() : List.of(path.split("/", -1)))
         .build();
   }
 
