@@ -46,7 +46,9 @@ class P5CredentialLifetimeTest {
   void keysAndDevicesSurviveRotationsAndRestore() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(new ClusterSpec(1, 0, 1, "192m"), directory.resolve("cluster"));
-        Skerry admin = cluster.connect("admin")) {
+        Skerry admin =
+            Skerry.connect(
+                ClientConfig.ofIdentity(cluster.identity("admin"), cluster.metadataServers()))) {
       cluster.addStorageNode();
       cluster.awaitStorageNodesUp(1);
       ClientConfig device = join(cluster, Role.USER, "alice", directory);

@@ -26,6 +26,7 @@ final class Redactor {
               // Vault and OpenBao tokens.
               "(hv[sbr]\\.|(?<![\\w.])[sbr]\\.)[\\w.-]{24,}",
               "(?i)((?:token|password|secret)(?:=|\": ?\")|X-Vault-Token: |Bearer )[^\\s\"\\\\&]+",
+              "(?i)(secret_?access_?key(?: ?= ?|\": ?\"))[^\\s\"\\\\&]+",
               "(://[^\\s/:@\"]+:)[^\\s/@\"]+(?=@)")
           .map(Pattern::compile)
           .toList();

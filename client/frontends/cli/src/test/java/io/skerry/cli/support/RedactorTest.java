@@ -16,6 +16,8 @@ class RedactorTest {
       strings = {
         "denied hvs.% by Vault",
         "denied s.% by OpenBao",
+        "aws_secret_access_key = %",
+        "{\"secretAccessKey\": \"%\"}",
         "X-Vault-Token: %",
         "Authorization: Bearer %",
         "{\"client_token\":\"%\"}",
