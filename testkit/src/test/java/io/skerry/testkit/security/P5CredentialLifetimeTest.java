@@ -58,7 +58,10 @@ class P5CredentialLifetimeTest {
         NewS3Key key = newKey(alice, TokenScope.FULL);
         assertBucketNamespaceIsUsable(admin, gateway, key);
 
-        rotateMasterKey(cluster, admin);
+        CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+        assertRevokedGatewayLosesAccessAndEndpoint(cluster, cli, key);
+
+        rotateMasterKey(cli, admin);
         rotateMacSecret(admin);
         try (Skerry signer = connect(gateway, key)) {
           rotateCa(admin, List.of(admin, alice, client));
@@ -101,9 +104,25 @@ class P5CredentialLifetimeTest {
     gateway.register("http://a");
   }
 
+  private void assertRevokedGatewayLosesAccessAndEndpoint(
+      LocalCluster cluster, CliRun cli, NewS3Key key) throws IOException {
+    ClientConfig second = join(cluster, Role.GATEWAY, "s3", directory);
+    try (Skerry stolen = Skerry.connect(second)) {
+      Gateway revoked = stolen.files().extension(Gateway.class);
+      revoked.register("https://second.example");
+      assertTrue(cli.succeed("s3", "key", "create").endsWith("url = https://second.example"));
+
+      cli.succeed("device", "revoke", deviceId(second));
+
+      assertTrue(
+          cli.succeed("s3", "key", "create", "--json").contains("\"endpoint\":\"http://a\""));
+      assertRefused(ErrorCode.UNAUTHENTICATED, () -> revoked.authenticate(sign(key)));
+      assertRefused(ErrorCode.UNAUTHENTICATED, revoked::listBuckets);
+    }
+  }
+
   /// Also drops the previous master key, so that a secret that was not rewrapped is lost.
-  private void rotateMasterKey(LocalCluster cluster, Skerry admin) throws IOException {
-    CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+  private void rotateMasterKey(CliRun cli, Skerry admin) {
     String file = directory.resolve("cluster/keys/master.key").toString();
     cli.succeed("key", "add", file);
     await()

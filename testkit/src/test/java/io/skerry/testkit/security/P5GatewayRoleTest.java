@@ -3,14 +3,12 @@ package io.skerry.testkit.security;
 import static io.skerry.testkit.security.TestCredentials.assertRefused;
 import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
 import static io.skerry.testkit.security.TestCredentials.connect;
-import static io.skerry.testkit.security.TestCredentials.deviceId;
 import static io.skerry.testkit.security.TestCredentials.join;
 import static io.skerry.testkit.security.TestCredentials.newKey;
 import static io.skerry.testkit.security.TestCredentials.sign;
 import static io.skerry.testkit.security.TestCredentials.signingKey;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +25,6 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +59,8 @@ class P5GatewayRoleTest {
       GatewayService/RegisterGateway
       """;
 
+  private static final int KEYS = 20;
+
   private static ClientConfig config;
   private static Skerry client;
   private static Gateway gateway;
@@ -72,7 +72,6 @@ class P5GatewayRoleTest {
     config = join(cluster, Role.GATEWAY, "alice", home);
     client = Skerry.connect(config);
     gateway = client.files().extension(Gateway.class);
-    gateway.register("http://127.0.0.1:1");
     alice = cluster.connect("alice");
     alice.cluster().credentials().prepareBuckets();
   }
@@ -147,6 +146,34 @@ class P5GatewayRoleTest {
   }
 
   @Test
+  void clientsOfKeysKeepNoThreadsOfTheirOwn() throws Exception {
+    alice.files().createDirectory("/demo/many-keys", 0755);
+    // New threads inherit the group, which separates them from those of concurrent tests.
+    FutureTask<Long> threads = new FutureTask<>(P5GatewayRoleTest::threadsOfActiveKeys);
+    new Thread(new ThreadGroup("keys"), threads).start();
+    assertTrue(threads.get() < KEYS, threads.get() + " threads");
+  }
+
+  private static long threadsOfActiveKeys() throws IOException {
+    byte[] data = Contents.of(2, 300_000);
+    List<Skerry> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < KEYS; i++) {
+        clients.add(connect(gateway, newKey(alice, TokenScope.FULL)));
+        Contents.write(clients.get(i).files(), "/demo/many-keys/" + i, data);
+        assertArrayEquals(data, Contents.read(clients.get(i).files(), "/demo/many-keys/" + i));
+      }
+      ThreadGroup group = Thread.currentThread().getThreadGroup();
+      return Thread.getAllStackTraces().keySet().stream()
+          .filter(it -> group.equals(it.getThreadGroup()))
+          .filter(it -> it.getName().matches("skerry-(client|certificate|sessions|open-files).*"))
+          .count();
+    } finally {
+      clients.forEach(Skerry::close);
+    }
+  }
+
+  @Test
   void bucketsRevealOnlyTheirNamesAndCorsRules(LocalCluster cluster) throws Exception {
     FileSystem files = alice.files();
     byte[] rules = "<rules/>".getBytes(StandardCharsets.UTF_8);
@@ -191,26 +218,6 @@ class P5GatewayRoleTest {
     assertEquals(Optional.empty(), gateway.findBucket("role-own/.."));
     try (Skerry bob = cluster.connect("bob")) {
       assertThrows(SkerryException.class, () -> bob.files().delete("/s3/role-link"));
-    }
-  }
-
-  @Test
-  void revokedGatewayLosesAccessAndItsEndpoint(LocalCluster cluster, @TempDir Path home)
-      throws Exception {
-    ClientConfig second = join(cluster, Role.GATEWAY, "second", home);
-    CliRun cli = CliRun.of(cluster, home.resolve("admin"), List.of("admin"));
-    try (Skerry stolen = Skerry.connect(second)) {
-      Gateway revoked = stolen.files().extension(Gateway.class);
-      revoked.register("https://second.example");
-      String profile = cli.succeed("s3", "key", "create");
-      assertTrue(profile.endsWith("endpoint_url = https://second.example"), profile);
-
-      cli.succeed("device", "revoke", deviceId(second));
-
-      NewS3Key key = newKey(alice, TokenScope.FULL);
-      assertNotEquals(Optional.of("https://second.example"), key.endpoint());
-      assertRefused(ErrorCode.UNAUTHENTICATED, () -> revoked.authenticate(sign(key)));
-      awaitUnauthenticated(revoked::listBuckets);
     }
   }
 }

@@ -153,7 +153,7 @@ public final class RequestResolver {
     return caller().in(location.namespace());
   }
 
-  /// Returns whether the caller's access token, if any, covers a namespace.
+  /// Returns whether the caller's credential, if any, covers a namespace.
   public static boolean isInScope(String namespace) {
     return TokenScopeCheck.covers(namespace);
   }

@@ -13,7 +13,7 @@ import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedCredential;
 import java.util.Optional;
 
-/// Enforces the scope of the caller's access token or mirror identity. Other certificates have full
+/// Enforces the scope of the caller's credential or mirror identity. Other certificates have full
 /// scope.
 final class TokenScopeCheck {
   private static final int ROOT_GROUP = 0;
@@ -33,6 +33,10 @@ final class TokenScopeCheck {
         .map(identity -> MirrorAccount.parse(identity.name()).orElseThrow().namespace());
   }
 
+  private static String noun() {
+    return PeerCertificate.CURRENT.get().credential().orElseThrow().kind().noun();
+  }
+
   static boolean covers(String namespace) {
     return currentScope().covers(namespace);
   }
@@ -48,7 +52,7 @@ final class TokenScopeCheck {
     if (!scope.covers(name)) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
-          "the access token is restricted to namespace \"" + scope.namespace() + "\"");
+          "the " + noun() + " is restricted to namespace \"" + scope.namespace() + "\"");
     }
   }
 
@@ -64,7 +68,7 @@ final class TokenScopeCheck {
     if (!mayWrite && command.properties().effect().needsWriteAccess()) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
-          "the operation is outside the access token's scope: " + scope);
+          "the operation is outside the " + noun() + "'s scope: " + scope);
     }
   }
 }

@@ -23,6 +23,7 @@ import io.skerry.client.internal.rpc.CaRotationFollower;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.storage.StorageNodeTracker;
+import io.skerry.client.internal.time.SharedThreads;
 import io.skerry.client.internal.transport.CertificateRenewal;
 import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.client.s3.Gateway;
@@ -52,7 +53,10 @@ public final class ClusterConnection implements Skerry {
   private final MetadataCalls calls;
   private final DataContext data;
 
-  /// The client of a gateway, whose event loops and memory a client for one of its keys shares.
+  /// For the clients of which this one is the parent.
+  private final SharedThreads childThreads = SharedThreads.create();
+
+  /// The client of a gateway, whose threads and memory a client for one of its keys shares.
   private record Parent(ClusterConnection client, Supplier<MutualTls> certificates) {}
 
   private ClusterConnection(ClientConfig config, Optional<Parent> parent) {
@@ -61,11 +65,12 @@ public final class ClusterConnection implements Skerry {
         parent
             .map(it -> new ChannelPool(config.tls(), it.client().channels))
             .orElseGet(() -> new ChannelPool(config.tls()));
+    Optional<SharedThreads> threads = parent.map(it -> it.client().childThreads);
     login = config.login();
     identity = identity(config, channels);
     renewal =
         certificates(login, identity, parent)
-            .map(source -> new CertificateRenewal(channels, source));
+            .map(source -> new CertificateRenewal(channels, source, threads));
     MetadataRouter router =
         new MetadataRouter(
             channels,
@@ -75,7 +80,7 @@ public final class ClusterConnection implements Skerry {
             renewal,
             config.hardRetries());
     boolean cacheEnabled = config.metadataCacheBytes() > 0;
-    sessions = new Sessions(router, cacheEnabled);
+    sessions = new Sessions(router, cacheEnabled, threads);
     delegations =
         cacheEnabled ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
     nodes = new StorageNodeTracker(channels, config.site(), config.rack());
@@ -83,7 +88,7 @@ public final class ClusterConnection implements Skerry {
     cluster = new AdminCalls(calls);
     allocationReleaser = new UnusedAllocationReleaser(calls);
     ContentCalls content = new ContentCalls(calls, allocationReleaser, config.site());
-    openFiles = new OpenFileLeaseRenewer(content);
+    openFiles = new OpenFileLeaseRenewer(content, threads);
     router.setHandleSource(openFiles::newestHandle);
     data = dataContext(config, content, parent.map(it -> it.client().data));
     files = new RemoteFileSystem(calls, cluster, data, () -> gateway(config));
@@ -206,6 +211,7 @@ public final class ClusterConnection implements Skerry {
     allocationReleaser.close();
     delegations.ifPresent(Delegations::close);
     sessions.close();
+    childThreads.close();
     channels.close();
     diskCache.ifPresent(DiskBlockCache::close);
   }

@@ -32,7 +32,7 @@ public interface Gateway {
 
   /// Creates a client that acts with an authenticated key and caches no metadata. It shares this
   /// client's threads and memory budget, and renews its certificate by itself. Once the key is
-  /// revoked, its calls fail with UNAUTHENTICATED. The caller must close it.
+  /// revoked, its calls fail with UNAUTHENTICATED. The caller must close it before this client.
   ///
   /// @param newest supplies the key's most recent login, whose proof is presented for renewals
   Skerry connect(Supplier<Login> newest);

@@ -3,6 +3,7 @@ package io.skerry.client.internal.content;
 import com.google.protobuf.ByteString;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.time.SharedThreads;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.FileLeaseInfo;
 import io.skerry.proto.rpc.FileRef;
@@ -53,7 +54,8 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   /// Inodes of counted writers that closed since the last renewal.
   private final Map<SessionKey, List<Long>> closedWriters = new HashMap<>();
 
-  private Optional<ScheduledThreadPoolExecutor> timer = Optional.empty();
+  private Optional<ScheduledThreadPoolExecutor> timer;
+  private final boolean ownsTimer;
   private Optional<Future<?>> next = Optional.empty();
   private long intervalMillis = Long.MAX_VALUE;
   private boolean shutDown;
@@ -81,6 +83,13 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   private record SessionKey(String namespace, long session) {}
 
   public OpenFileLeaseRenewer(ContentCalls calls) {
+    this(calls, Optional.empty());
+  }
+
+  /// @param shared empty to use a timer of its own
+  public OpenFileLeaseRenewer(ContentCalls calls, Optional<SharedThreads> shared) {
+    this.timer = shared.map(SharedThreads::timer);
+    this.ownsTimer = shared.isEmpty();
     this.calls = calls;
   }
 
@@ -367,7 +376,10 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   @Override
   public synchronized void close() {
     shutDown = true;
-    timer.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    next.ifPresent(waiting -> waiting.cancel(false));
+    if (ownsTimer) {
+      timer.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    }
     renewalExecutor.shutdownNow();
     background.shutdownNow();
     chunkLeaseExecutors.values().forEach(ExecutorService::shutdownNow);

@@ -7,6 +7,7 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
+import io.skerry.client.internal.time.SharedThreads;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.EndSessionRequest;
@@ -52,11 +53,12 @@ public final class Sessions implements AutoCloseable {
   private final ActiveWriters writers = new ActiveWriters();
   private final Map<String, Session> live = new ConcurrentHashMap<>();
   private final Map<String, Lock> openLocks = new ConcurrentHashMap<>();
-  private Optional<ScheduledExecutorService> renewer = Optional.empty();
+  private Optional<ScheduledExecutorService> renewer;
 
   /// A pool, so that an unresponsive metadata group does not delay other renewals.
-  private final ExecutorService renewals =
-      Timers.newPool("skerry-renewal", MAX_CONCURRENT_RENEWALS, Integer.MAX_VALUE);
+  private final ExecutorService renewals;
+
+  private final boolean ownsThreads;
 
   private boolean closed;
   private volatile long mirrorFence;
@@ -67,6 +69,18 @@ public final class Sessions implements AutoCloseable {
 
   /// @param delegations whether the client caches metadata
   public Sessions(MetadataRouter router, boolean delegations) {
+    this(router, delegations, Optional.empty());
+  }
+
+  /// @param shared empty to use threads of its own
+  public Sessions(MetadataRouter router, boolean delegations, Optional<SharedThreads> shared) {
+    this.ownsThreads = shared.isEmpty();
+    this.renewer = shared.map(SharedThreads::timer);
+    this.renewals =
+        shared
+            .map(SharedThreads::workers)
+            .orElseGet(
+                () -> Timers.newPool("skerry-renewal", MAX_CONCURRENT_RENEWALS, Integer.MAX_VALUE));
     this.router = router;
     this.delegations = delegations;
   }
@@ -404,8 +418,10 @@ public final class Sessions implements AutoCloseable {
       }
       closed = true;
       heldLocks.close();
-      renewer.ifPresent(ScheduledExecutorService::shutdownNow);
-      renewals.shutdownNow();
+      if (ownsThreads) {
+        renewer.ifPresent(ScheduledExecutorService::shutdownNow);
+        renewals.shutdownNow();
+      }
       ending = List.copyOf(live.values());
       live.clear();
     }

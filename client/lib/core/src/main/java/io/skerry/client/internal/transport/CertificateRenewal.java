@@ -1,11 +1,14 @@
 package io.skerry.client.internal.transport;
 
 import io.grpc.Deadline;
+import io.skerry.client.internal.time.SharedThreads;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.transport.security.MutualTls;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -19,17 +22,32 @@ public final class CertificateRenewal implements AutoCloseable {
   /// Certificates last at least ten seconds and are renewed at half their lifetime.
   private static final long POLL_MILLIS = 2_000;
 
-  private final ScheduledThreadPoolExecutor timer = Timers.newScheduler("skerry-certificate");
+  private final ExecutorService executor;
+  private final Runnable stop;
   private final ChannelPool channels;
   private final Supplier<MutualTls> source;
   private Future<?> immediatePoll = CompletableFuture.completedFuture(true);
 
   /// @param source supplies the current credentials; may contact the cluster
-  public CertificateRenewal(ChannelPool channels, Supplier<MutualTls> source) {
+  public CertificateRenewal(
+      ChannelPool channels, Supplier<MutualTls> source, Optional<SharedThreads> shared) {
     this.channels = channels;
     this.source = source;
-    ScheduledFuture<?> unused =
-        timer.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    ScheduledThreadPoolExecutor timer =
+        shared.map(SharedThreads::timer).orElseGet(() -> Timers.newScheduler("skerry-certificate"));
+    this.executor = shared.map(SharedThreads::workers).orElse(timer);
+    Runnable task = shared.isPresent() ? this::pollInBackground : this::poll;
+    ScheduledFuture<?> periodic =
+        timer.scheduleWithFixedDelay(task, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    this.stop = shared.isPresent() ? () -> periodic.cancel(false) : timer::shutdownNow;
+  }
+
+  private void pollInBackground() {
+    try {
+      Future<?> unused = submitPoll();
+    } catch (OutOfMemoryError e) {
+      Timers.report(e); // throwing would cancel the periodic task
+    }
   }
 
   private void poll() {
@@ -61,7 +79,7 @@ public final class CertificateRenewal implements AutoCloseable {
 
   private synchronized Future<?> submitPoll() {
     if (immediatePoll.isDone()) {
-      immediatePoll = timer.submit(this::poll);
+      immediatePoll = executor.submit(this::poll);
     }
     return immediatePoll;
   }
@@ -69,6 +87,6 @@ public final class CertificateRenewal implements AutoCloseable {
   @Override
   public synchronized void close() {
     immediatePoll.cancel(false);
-    timer.shutdownNow();
+    stop.run();
   }
 }

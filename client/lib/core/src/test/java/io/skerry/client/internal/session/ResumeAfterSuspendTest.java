@@ -94,7 +94,8 @@ final class ResumeAfterSuspendTest {
   @Test
   void rejectedCertificateIsRenewedImmediately() throws Exception {
     MutualTls next = ca.identity(Role.USER, "alice");
-    try (CertificateRenewal renewal = new CertificateRenewal(channels, () -> next)) {
+    try (CertificateRenewal renewal =
+        new CertificateRenewal(channels, () -> next, Optional.empty())) {
       service.failNext(Status.UNAVAILABLE.asRuntimeException());
       service.failNext(ErrorTrailer.exception(ErrorCode.UNAUTHENTICATED, "certificate expired"));
       MetadataRouter router = router(Optional.of(renewal));
