@@ -34,7 +34,6 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
-import io.skerry.proto.types.TokenScope;
 import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.security.TrustBundle;
 import java.time.Duration;
@@ -62,7 +61,6 @@ public final class RootGroupSnapshot {
   private final List<Token> mirrorTokens;
   private final Map<String, Credential> credentials = new HashMap<>();
   private final List<Credential> gateways;
-  private final Map<String, Set<Long>> scopeDirectories = new HashMap<>();
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
@@ -140,12 +138,6 @@ public final class RootGroupSnapshot {
     List<Credential> devices = all(state, Credential.of(CredentialKind.DEVICE));
     devices.forEach(row -> credentials.put(row.id(), row));
     all(state, Credential.of(CredentialKind.S3_KEY)).forEach(row -> credentials.put(row.id(), row));
-    for (Credential row : credentials.values()) {
-      TokenScope scope = row.terms().scope();
-      scopeDirectories
-          .computeIfAbsent(scope.namespace(), _ -> new HashSet<>())
-          .add(scope.directory());
-    }
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
 
@@ -225,11 +217,6 @@ public final class RootGroupSnapshot {
   /// Looks up a device or an S3 key. Access tokens are too numerous to be part of a snapshot.
   public Optional<Credential> credential(CredentialKind kind, String id) {
     return Optional.ofNullable(credentials.get(id)).filter(row -> row.kind() == kind);
-  }
-
-  /// Returns the inode IDs of the directories to which devices and S3 keys are limited.
-  public Set<Long> scopeDirectories(String namespace) {
-    return Collections.unmodifiableSet(scopeDirectories.getOrDefault(namespace, Set.of()));
   }
 
   /// Returns the devices that have the gateway role.

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -63,7 +63,7 @@ class S3ViewsTest {
   }
 
   private static S3Client limitedTo(String path, boolean readOnly) throws IOException {
-    return gateway.client(gateway.newKey("alice", Credentials.scopeOf(files, path, readOnly)));
+    return gateway.client(gateway.newKey("alice", Scopes.of(files, path, readOnly)));
   }
 
   private PutObjectResponse put(S3Client client, String key, String text) {

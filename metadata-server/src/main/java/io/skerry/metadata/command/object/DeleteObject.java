@@ -20,7 +20,6 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Optional;
-import java.util.Set;
 
 /// Deletes a key or one of its versions, and succeeds if there is none. Outcome: 1 if a delete
 /// marker was created or deleted, else 0; the sequence number of a new marker, else 0; 1 if that is
@@ -29,16 +28,13 @@ import java.util.Set;
 /// @param versionId empty for the key
 /// @param ifMatch the ETag that the deleted content must have, `*` or empty for any
 /// @param wrappedKey a new file key, in case an earlier version becomes the current object
-/// @param scopes inode IDs of directories that credentials are limited to, and that must not be
-///   pruned
 public record DeleteObject(
     long nowNanos,
     Caller caller,
     ObjectTarget target,
     String versionId,
     String ifMatch,
-    Optional<WrappedKey> wrappedKey,
-    Set<Long> scopes)
+    Optional<WrappedKey> wrappedKey)
     implements ClientCommand {
   @Override
   public CommandProperties properties() {
@@ -51,7 +47,7 @@ public record DeleteObject(
     if (path == null) {
       return outcome(false, ObjectVersion.NONE);
     }
-    ObjectRemoval removal = new ObjectRemoval(state, caller, nowNanos, scopes);
+    ObjectRemoval removal = new ObjectRemoval(state, caller, nowNanos);
     boolean unversioned = target.isMarker() || path.versioning() == Versioning.NEVER_ENABLED;
     if (versionId.isEmpty() || (unversioned && versionId.equals(ObjectVersion.NULL_ID))) {
       check(path.object());

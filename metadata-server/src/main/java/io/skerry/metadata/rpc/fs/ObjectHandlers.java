@@ -230,8 +230,7 @@ public final class ObjectHandlers implements BindableService {
             request.getIfMatch(),
             request.getVersionId().isEmpty() || namespace.isErased()
                 ? Optional.empty()
-                : Optional.of(keys.newFileKey(namespace)),
-            resolver.snapshot().scopeDirectories(namespace.name()));
+                : Optional.of(keys.newFileKey(namespace)));
     files.submit(
         bucket,
         request.getId(),

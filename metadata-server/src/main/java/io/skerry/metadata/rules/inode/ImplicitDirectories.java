@@ -19,7 +19,6 @@ import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
-import java.util.Set;
 
 /// Creates the directories that an S3 key implies, and deletes them with their last entry.
 public record ImplicitDirectories(Overlay state, Caller caller, long nowNanos) {
@@ -69,13 +68,11 @@ public record ImplicitDirectories(Overlay state, Caller caller, long nowNanos) {
   /// Deletes the empty implicit directories at the end of a path, as far as the caller may.
   ///
   /// @param path directories, each followed by one of its children; the first is never deleted
-  /// @param kept inode IDs of further directories that are not deleted
-  public void prune(List<Inode> path, Set<Long> kept) throws RejectedException {
+  public void prune(List<Inode> path) throws RejectedException {
     for (int i = path.size() - 1; i > 0; i--) {
       Inode directory = state.get(path.get(i).key()).orElseThrow();
       Inode parent = state.get(path.get(i - 1).key()).orElseThrow();
       if (directory.children() > 0
-          || kept.contains(directory.id().value())
           || !isDisposable(directory, parent)
           || hasObjectVersions(directory)
           || !new PathWalk(state, caller).hasRole(parent, NamespaceRole.WRITER)

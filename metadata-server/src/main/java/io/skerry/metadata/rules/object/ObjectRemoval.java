@@ -36,12 +36,9 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Deletes objects and their versions.
-///
-/// @param scopes inode IDs of implicit directories that stay when they become empty
-public record ObjectRemoval(Overlay state, Caller caller, long nowNanos, Set<Long> scopes) {
+public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
   /// Deletes a key. In a versioned directory, a delete marker hides its content instead.
   ///
   /// @return the marker's version; `NONE` if none was created
@@ -244,6 +241,6 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos, Set<Lon
   }
 
   private void prune(ObjectPath path) throws RejectedException {
-    new ImplicitDirectories(state, caller, nowNanos).prune(path.directories(), scopes);
+    new ImplicitDirectories(state, caller, nowNanos).prune(path.directories());
   }
 }

@@ -28,7 +28,6 @@ import io.skerry.proto.types.NamespaceRole;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Creates and replaces objects.
 public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
@@ -45,7 +44,7 @@ public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
     }
     Versioning versioning = path.versioning();
     if (versioning == Versioning.SUSPENDED) {
-      new ObjectRemoval(state, caller, nowNanos, Set.of()).removeNullVersion(path);
+      new ObjectRemoval(state, caller, nowNanos).removeNullVersion(path);
     }
     Optional<Inode> existing = path.object();
     Inode file = existing.isPresent() ? replace(path, existing.get(), data) : link(path, data);
