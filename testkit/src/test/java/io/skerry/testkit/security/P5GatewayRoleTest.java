@@ -19,6 +19,7 @@ import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
+import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
@@ -216,6 +217,10 @@ class P5GatewayRoleTest {
             "role-to-file /s3/role-file alice"),
         found);
     assertEquals(Optional.empty(), gateway.findBucket("role-own/.."));
+    assertEquals(
+        Scopes.of(files, "/demo/role-exported", true), Scopes.of(files, "/s3/role-link", true));
+    files.createSymbolicLink("/s3/role-root", "/");
+    assertRefused(ErrorCode.CROSS_NAMESPACE, () -> Scopes.of(files, "/s3/role-root", true));
     try (Skerry bob = cluster.connect("bob")) {
       assertThrows(SkerryException.class, () -> bob.files().delete("/s3/role-link"));
     }

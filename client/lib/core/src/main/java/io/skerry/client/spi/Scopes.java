@@ -6,10 +6,14 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.s3.Bucket;
+import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.TokenScope;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 
 /// Computes the scope of a new credential.
@@ -33,12 +37,14 @@ public final class Scopes {
     if (parsed.isClusterRoot()) {
       return new TokenScope(readOnly, "");
     }
-    // Only a client can follow a link to another namespace, as that of an exported bucket is.
+    // An exported bucket links to another namespace, where servers do not follow. Any user can
+    // create such a link, so one that would remove the limit is not followed either.
+    boolean bucket = parsed.namespace().equals(BucketNamespace.NAME) && parsed.names().size() == 1;
     String target =
         files
             .stat(path, LinkPolicy.NO_FOLLOW)
             .linkTarget()
-            .filter(it -> it.startsWith("/"))
+            .filter(it -> bucket && isBelowRoot(it))
             .orElse(path);
     FileStatus status = files.stat(target);
     if (status.type() != FileType.DIRECTORY) {
@@ -48,6 +54,13 @@ public final class Scopes {
     String namespace = RemotePath.parse(target).namespace();
     return new TokenScope(
         readOnly, namespace, status.inode() == InodeId.ROOT.value() ? 0 : status.inode());
+  }
+
+  private static boolean isBelowRoot(String target) {
+    List<String> names = Arrays.stream(target.split("/", -1)).filter(it -> !it.isEmpty()).toList();
+    return target.startsWith("/")
+        && !names.isEmpty()
+        && names.stream().allMatch(it -> Name.validate(it).isEmpty());
   }
 
   /// A credential ends with its directory, which must therefore outlast the S3 objects in it.
