@@ -231,7 +231,8 @@ def use_restic(number):
 
 
 def use_duckdb(number):
-    with duckdb.connect(config={"extension_directory": f"{sys.prefix}/duckdb/extensions", "threads": 2}) as db:
+    config = dict(extension_directory=f"{sys.prefix}/duckdb/extensions", allow_unsigned_extensions=True, threads=2)
+    with duckdb.connect(config=config) as db:
         db.execute(f"""LOAD httpfs; SET ca_cert_file = '{CERTIFICATE}'; SET http_retries = {ATTEMPTS};
             SET http_retry_backoff = 1.5;
             CREATE SECRET (TYPE s3, KEY_ID '{key["accessKeyId"]}', SECRET '{key["secretAccessKey"]}',

@@ -16,9 +16,10 @@ SERVER = WORK / "standalone"
 BLOCK = re.compile(r"```(sh|python|sql)\n(?:#|--) (\w+)\n(.*?)```", re.S)
 EXPECTED = re.compile(r'(prints|fails with) "([^"]+)"')
 TIMEOUT = 180
-# The extension comes from the same environment instead of the Internet.
+# The extension comes from conda-forge, unsigned, instead of the Internet.
 DUCKDB = """import duckdb, sys
-connection = duckdb.connect(config={"extension_directory": sys.prefix + "/duckdb/extensions"})
+connection = duckdb.connect(
+    config={"extension_directory": sys.prefix + "/duckdb/extensions", "allow_unsigned_extensions": True})
 print(connection.execute(sys.argv[1]).fetchall())"""
 exports = {}
 
