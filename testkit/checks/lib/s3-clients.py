@@ -294,11 +294,9 @@ def inject_faults(clients, gateways):
         await_progress(clients, f"{gateway.name} was killed")
         gateway.start()
         for group in groups:
-            status = json.loads(run(SKERRY, "dev", "status", "--json"))
-            leader = next(it["leader"] for it in status["groups"] if it["group"] == group)
-            run(SKERRY, "dev", "kill", "--no-wait", leader)
+            run(SKERRY, "dev", "kill", "--no-wait", f"leader:{group}")
             await_progress(clients, f"the leader of metadata group {group} was killed")
-            run(SKERRY, "dev", "restart", leader)
+            run(SKERRY, "dev", "start")
 
 
 def verify():
