@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,6 +204,7 @@ class FolderPairTest {
   }
 
   @Test
+  @Tag("e2e") // needs setfacl
   void localAclsNeitherWidenNorAreWidened() throws Exception {
     assumeTrue(!local.shell("command -v setfacl || true").isBlank(), "setfacl is not installed");
     local.shell("echo x > masked; chmod 600 masked; setfacl -m u:4242:rw masked");
