@@ -55,7 +55,7 @@ public final class TestGateway implements AutoCloseable {
       address =
           new ListenAddress(
               address.socket(),
-              Optional.of(certificate.get().obtain(List.of("127.0.0.1"), Instant.now())));
+              Optional.of(certificate.get().obtain(List.of("localhost"), Instant.now())));
     }
     skerry = Skerry.connect(identity(cluster).withoutCaches());
     server = S3Server.start(skerry, S3Server.Options.of(address));
