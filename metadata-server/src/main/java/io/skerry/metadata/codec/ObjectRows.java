@@ -64,7 +64,13 @@ final class ObjectRows {
 
   private static List<PartRunRow> encodeRuns(List<ObjectAttributes.PartRun> runs) {
     return runs.stream()
-        .map(it -> PartRunRow.newBuilder().setSize(it.size()).setCount(it.count()).build())
+        .map(
+            it ->
+                PartRunRow.newBuilder()
+                    .setSize(it.size())
+                    .setCount(it.count())
+                    .setChecksum(it.checksum())
+                    .build())
         .toList();
   }
 
@@ -72,7 +78,7 @@ final class ObjectRows {
     return runs.isEmpty()
         ? List.of()
         : runs.stream()
-            .map(it -> new ObjectAttributes.PartRun(it.getSize(), it.getCount()))
+            .map(it -> new ObjectAttributes.PartRun(it.getSize(), it.getCount(), it.getChecksum()))
             .toList();
   }
 
@@ -103,6 +109,7 @@ final class ObjectRows {
             it ->
                 row.getCompletionBuilder()
                     .setEtag(it.etag())
+                    .setChecksum(it.checksum())
                     .setInode(it.inode())
                     .setOffset(it.offset())
                     .addAllParts(encodeRuns(it.parts()))
@@ -135,6 +142,7 @@ final class ObjectRows {
                 it ->
                     new MultipartUpload.Completion(
                         it.getEtag(),
+                        it.getChecksum(),
                         it.getInode(),
                         it.getOffset(),
                         decodeRuns(it.getPartsList()),

@@ -278,7 +278,7 @@ public final class SampleRows {
               new ObjectAttributes(
                   "e-2",
                   "c",
-                  List.of(new ObjectAttributes.PartRun(5, 2)),
+                  List.of(new ObjectAttributes.PartRun(5, 2, "p")),
                   new ObjectVersion(3, true),
                   ObjectAttributes.DirectoryKind.MARKER,
                   ObjectAttributes.Versioning.ENABLED)),
@@ -299,9 +299,10 @@ public final class SampleRows {
               Optional.of(
                   new MultipartUpload.Completion(
                       "e-2",
+                      "c",
                       45,
                       9,
-                      List.of(new ObjectAttributes.PartRun(5, 2)),
+                      List.of(new ObjectAttributes.PartRun(5, 2, "p")),
                       List.of(1L, -2L)))),
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),

@@ -109,7 +109,7 @@ class MultipartUploadsTest {
     HeadObject.Result head = objects.head(ALICE, "d/k", "");
     assertEquals(new ObjectMetadata("h", "t"), head.metadata());
     assertEquals(
-        List.of(new ObjectAttributes.PartRun(10, 2), new ObjectAttributes.PartRun(30, 1)),
+        List.of(new ObjectAttributes.PartRun(10, 2, ""), new ObjectAttributes.PartRun(30, 1, "")),
         head.file().orElseThrow().object().parts());
     assertEquals(50, usedBytes());
     assertEquals(completed, complete("e", new WriteCondition("", "*")));

@@ -72,7 +72,7 @@ class BucketTest {
         byte[] content = Contents.of(size, size);
         ObjectStatus written = put(bucket, "a/b/c", content, WriteCondition.NONE);
         assertEquals(
-            new ObjectHead(written, new ObjectMetadata("h", ""), List.of(), false),
+            new ObjectHead(written, new ObjectMetadata("h", ""), List.of(), List.of(), false),
             bucket.head("a/b/c", ""));
         assertArrayEquals(content, read(bucket, "a/b/c", ""));
         assertArrayEquals(content, Contents.read(alice.files(), "/demo/bucket-sizes/a/b/c"));

@@ -104,6 +104,18 @@ final class P5S3AccessTest extends GatewayFixture {
   }
 
   @Test
+  void anErrorReachesAClientThatIsStillSending() throws Exception {
+    URI url = gateway.endpoint().resolve("/" + bucket + "/k");
+    try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+      String head =
+          "PUT %s HTTP/1.1\r\nHost: a\r\nContent-Length: 20000000\r\n\r\n".formatted(url.getPath());
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      socket.getOutputStream().write(new byte[20_000_000]);
+      assertEquals("HTTP/1.1 403", new String(socket.getInputStream().readNBytes(12), UTF_8));
+    }
+  }
+
+  @Test
   void aFormIsBoundByItsPolicy() throws Exception {
     assertResponse(403, "AccessDenied", post("other/${filename}", "12345"));
     assertResponse(400, "EntityTooLarge", post("in/${filename}", "123456"));

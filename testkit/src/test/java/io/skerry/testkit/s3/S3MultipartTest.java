@@ -116,6 +116,7 @@ final class S3MultipartTest extends GatewayFixture {
     assertArrayEquals(
         Arrays.copyOfRange(content, MIN_PART_BYTES, content.length), last.asByteArray());
     assertEquals(2, last.response().partsCount());
+    assertEquals(parts.getLast().checksumSHA256(), last.response().checksumSHA256());
     var attributes =
         s3.getObjectAttributes(
             it -> it.bucket(bucket).key("k").objectAttributes(ObjectAttributes.OBJECT_PARTS));

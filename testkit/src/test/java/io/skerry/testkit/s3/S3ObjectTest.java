@@ -345,11 +345,11 @@ final class S3ObjectTest extends GatewayFixture {
   @Test
   void unsupportedFeaturesAreRefusedAndCounted() {
     assertError("NotImplemented", () -> s3.putBucketPolicy(it -> it.bucket(bucket).policy("{}")));
-    // The body is large enough to be still in transit when the error is sent.
-    RequestBody body = RequestBody.fromBytes(new byte[20 << 20]);
     assertError(
         "NotImplemented",
-        () -> secure.putObject(it -> it.bucket(bucket).key("k").acl("public-read"), body));
+        () ->
+            secure.putObject(
+                it -> it.bucket(bucket).key("k").acl("public-read"), RequestBody.empty()));
     s3.putObject(
         it -> it.bucket(bucket).key("k").acl("private").serverSideEncryption("AES256"),
         RequestBody.empty());

@@ -89,13 +89,16 @@ public record CompleteUpload(
       throw RejectedException.invalid("The list of parts has changed since the completion began");
     }
     ObjectAttributes attributes =
-        ObjectAttributes.ofContent(content.etag(), content.checksum(), progress.parts());
+        ObjectAttributes.ofContent(content.etag(), progress.checksum(), progress.parts());
     WrittenObject written =
         new ObjectWriter(state, caller, nowNanos)
             .publish(path, joined(state, progress), attributes, row.metadata());
     state.put(
         row.changedAt(
-            nowNanos, Optional.of(new Completion(content.etag(), 0, 0, List.of(), written.ids()))));
+            nowNanos,
+            Optional.of(
+                new Completion(
+                    content.etag(), progress.checksum(), 0, 0, List.of(), written.ids()))));
     return written.outcome();
   }
 
@@ -109,6 +112,8 @@ public record CompleteUpload(
 
   /// Validates the list of parts.
   private Completion begin(Overlay state) throws RejectedException {
+    // Most checksums differ, so each takes a run.
+    boolean withChecksums = !content.checksum().isEmpty() && parts.size() <= MAX_RUNS;
     List<PartRun> runs = new ArrayList<>();
     for (Map.Entry<Integer, String> part : parts.entrySet()) {
       Inode file =
@@ -120,11 +125,20 @@ public record CompleteUpload(
                   () ->
                       RejectedException.invalid(
                           "Part " + part.getKey() + " is missing or has another ETag"));
-      boolean same = !runs.isEmpty() && runs.getLast().size() == file.size();
-      runs.add(new PartRun(file.size(), same ? runs.removeLast().count() + 1 : 1));
+      String checksum = withChecksums ? file.object().checksum() : "";
+      boolean same =
+          !runs.isEmpty()
+              && runs.getLast().size() == file.size()
+              && runs.getLast().checksum().equals(checksum);
+      runs.add(new PartRun(file.size(), same ? runs.removeLast().count() + 1 : 1, checksum));
     }
     return new Completion(
-        content.etag(), 0, 0, runs.size() > MAX_RUNS ? List.of() : runs, List.of());
+        content.etag(),
+        content.checksum(),
+        0,
+        0,
+        runs.size() > MAX_RUNS ? List.of() : runs,
+        List.of());
   }
 
   private Inode joined(Overlay state, Completion progress) {
@@ -169,6 +183,7 @@ public record CompleteUpload(
     state.delete(part.key());
     return new Completion(
         progress.etag(),
+        progress.checksum(),
         progress.inode() == 0 ? file.id().value() : progress.inode(),
         end,
         progress.parts(),

@@ -8,7 +8,7 @@ import java.util.UUID;
 ///
 /// @param etag the ETag that the writer supplied; empty if there is none
 /// @param checksum the writer's checksum, in the gateway's format; empty if there is none
-/// @param parts the part sizes of a multipart object; empty for other objects
+/// @param parts the parts of a multipart object; empty for other objects
 /// @param kind how a directory appears as a key
 /// @param versioning the setting of a directory, which applies to its whole tree
 public record ObjectAttributes(
@@ -20,8 +20,10 @@ public record ObjectAttributes(
     Versioning versioning) {
   public static final ObjectAttributes NONE = ofContent("", "", List.of());
 
-  /// Consecutive parts of the same size in bytes.
-  public record PartRun(long size, int count) {}
+  /// Consecutive parts with the same size in bytes and the same checksum.
+  ///
+  /// @param checksum empty if it is not recorded
+  public record PartRun(long size, int count, String checksum) {}
 
   /// The ordinals are persisted.
   public enum DirectoryKind {

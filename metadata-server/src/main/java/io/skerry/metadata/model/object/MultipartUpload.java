@@ -52,16 +52,18 @@ public record MultipartUpload(
   ///
   /// @param etag the object's ETag, which identifies the list of parts; empty for an upload that
   ///   was aborted and whose parts are being deleted
+  /// @param checksum the object's checksum, which a gateway cannot compute again without the parts
   /// @param inode the unlinked file that receives the data; 0 if there is none
   /// @param offset the byte offset in that file at which the next part belongs
   /// @param result the outcome of the completed upload; empty until then
   public record Completion(
       String etag,
+      String checksum,
       long inode,
       long offset,
       List<ObjectAttributes.PartRun> parts,
       List<Long> result) {
-    public static final Completion ABORTED = new Completion("", 0, 0, List.of(), List.of());
+    public static final Completion ABORTED = new Completion("", "", 0, 0, List.of(), List.of());
 
     public Completion {
       parts = List.copyOf(parts);

@@ -356,6 +356,7 @@ public final class ObjectHandlers implements BindableService {
         .setUpload(ObjectMapper.message(page.upload(), resolver.snapshot()))
         .setMore(page.more())
         .setCompleting(page.upload().completion().isPresent())
+        .setChecksum(page.upload().completion().map(it -> it.checksum()).orElse(""))
         .build();
   }
 

@@ -143,7 +143,13 @@ final class ObjectMapper {
                   file.id().view() == InodeId.FILE_VERSION_VIEW ? file.id().number() : 0);
               file.object()
                   .parts()
-                  .forEach(it -> reply.addPartsBuilder().setSize(it.size()).setCount(it.count()));
+                  .forEach(
+                      it ->
+                          reply
+                              .addPartsBuilder()
+                              .setSize(it.size())
+                              .setCount(it.count())
+                              .setChecksum(it.checksum()));
             });
     return reply;
   }

@@ -140,5 +140,7 @@ public interface Bucket {
 
   /// @param completing whether [#completeUpload] has begun or finished. Parts can then no longer be
   ///   added or listed, and only the same completion can be repeated.
-  record Parts(Upload upload, List<Part> parts, boolean truncated, boolean completing) {}
+  /// @param checksum if `completing`, the checksum with which the completion began
+  record Parts(
+      Upload upload, List<Part> parts, boolean truncated, boolean completing, String checksum) {}
 }

@@ -76,9 +76,17 @@ final class Completion {
     Bucket.Parts stored =
         bucket.listParts(
             call.key(), MultipartUploads.uploadId(call), 0, MultipartUploads.MAX_PARTS);
-    // A repetition was verified the first time, and the server has kept its checksum.
-    String checksum = stored.completing() ? "" : verify(stored).map(Checksum::stored).orElse("");
-    ContentTag tag = new ContentTag(etag(listed), checksum);
+    // The parts of a repeated completion were verified the first time, and may be gone.
+    Optional<Checksum> checksum =
+        stored.completing() ? Checksum.ofStored(stored.checksum()) : verify(stored);
+    Optional<Checksum> declared = Checksum.declaredIn(request);
+    if (declared.isPresent()) {
+      checksum
+          .orElseThrow(
+              () -> S3Error.BAD_DIGEST.because("The upload was completed without a checksum."))
+          .verify(declared.get());
+    }
+    ContentTag tag = new ContentTag(etag(listed), checksum.map(Checksum::stored).orElse(""));
     ObjectStatus status = call.keepAlive(() -> complete(bucket, tag, condition));
     XmlWriter xml = XmlWriter.document("CompleteMultipartUploadResult");
     xml.add("Location", ObjectWrites.location(call.exchange(), request))
@@ -121,11 +129,7 @@ final class Completion {
       throw S3Error.BAD_DIGEST.because(
           "The upload has the checksum type " + method.get().type() + ".");
     }
-    Checksum checksum = checksum(method.get(), parts);
-    if (declared.isPresent()) {
-      checksum.verify(declared.get());
-    }
-    return Optional.of(checksum);
+    return Optional.of(checksum(method.get(), parts));
   }
 
   private List<Part> select(List<Part> stored) throws S3Exception {

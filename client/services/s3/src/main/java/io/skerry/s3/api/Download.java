@@ -166,15 +166,23 @@ final class Download {
     if (partNumber > 0 && !head.partSizes().isEmpty()) {
       exchange.header("x-amz-mp-parts-count", Integer.toString(head.partSizes().size()));
     }
-    if (request.header("x-amz-checksum-mode").equalsIgnoreCase("ENABLED")) {
-      Checksum.ofStored(status.checksum()).ifPresent(it -> addChecksum(it, selected));
-    }
+    Checksum.ofStored(status.checksum()).ifPresent(it -> addChecksum(it, selected));
     exchange.start(partial ? 206 : 200, selected.length());
   }
 
   /// Clients verify the body against the checksum, so it must cover exactly the selected bytes.
   private void addChecksum(Checksum whole, ByteRange selected) {
-    if (selected.length() == status.size()) {
+    if (!request.header("x-amz-checksum-mode").equalsIgnoreCase("ENABLED")) {
+      return;
+    }
+    if (partNumber > 0 && !head.partChecksums().isEmpty()) {
+      Checksum.ofStored(head.partChecksums().get(partNumber - 1))
+          .ifPresent(
+              it ->
+                  exchange
+                      .header(it.algorithm().header(), it.value())
+                      .header("x-amz-checksum-type", whole.type()));
+    } else if (selected.length() == status.size()) {
       ObjectWrites.describe(exchange, whole);
     }
   }

@@ -115,6 +115,8 @@ final class ObjectProperties {
         .add("IsTruncated", last < sizes.size());
     for (int i = after; i < last; i++) {
       xml.start("Part").add("PartNumber", i + 1L).add("Size", sizes.get(i));
+      Checksum.ofStored(head.partChecksums().get(i))
+          .ifPresent(it -> xml.add(it.algorithm().element(), it.value()));
       xml.end();
     }
     xml.end();

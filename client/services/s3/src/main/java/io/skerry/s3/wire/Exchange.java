@@ -29,6 +29,8 @@ import org.eclipse.jetty.util.BufferUtil;
 public final class Exchange {
   private static final String DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
+  private static final Duration MAX_DISCARD_TIME = Duration.ofSeconds(10);
+  private static final int DISCARD_STEP_BYTES = 2048;
 
   private final Request request;
   private final Response response;
@@ -130,6 +132,23 @@ public final class Exchange {
       throw error;
     }
     send(error.error().status(), error.toXml(id));
+    if (receivedBytes > 0 || !request.getHeaders().contains(HttpHeader.EXPECT)) {
+      discardBody();
+    }
+  }
+
+  /// Many clients read the response only after sending the body. If the connection were closed
+  /// before that, they would report a broken pipe instead of the error.
+  private void discardBody() throws IOException {
+    long deadline = System.nanoTime() + MAX_DISCARD_TIME.toNanos();
+    try {
+      boolean more = body.read() >= 0;
+      while (more && System.nanoTime() - deadline < 0) {
+        more = body.skip(DISCARD_STEP_BYTES) > 0;
+      }
+    } catch (S3Exception _) {
+      // The client has stopped sending.
+    }
   }
 
   /// Sets the status and length of a response whose body is sent with [#write].

@@ -38,12 +38,15 @@ final class ObjectMapper {
 
   static ObjectHead head(HeadObjectReply reply) {
     List<Long> sizes = new ArrayList<>();
-    reply
-        .getPartsList()
-        .forEach(run -> sizes.addAll(Collections.nCopies(run.getCount(), run.getSize())));
+    List<String> checksums = new ArrayList<>();
+    for (var run : reply.getPartsList()) {
+      sizes.addAll(Collections.nCopies(run.getCount(), run.getSize()));
+      checksums.addAll(Collections.nCopies(run.getCount(), run.getChecksum()));
+    }
     var metadata =
         new ObjectMetadata(reply.getMetadata().getHeaders(), reply.getMetadata().getTags());
-    return new ObjectHead(status(reply.getObject()), metadata, sizes, reply.getDerivedEtag());
+    return new ObjectHead(
+        status(reply.getObject()), metadata, sizes, checksums, reply.getDerivedEtag());
   }
 
   static Upload upload(UploadInfo upload) {

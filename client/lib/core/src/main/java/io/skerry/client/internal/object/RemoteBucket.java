@@ -313,7 +313,8 @@ public final class RemoteBucket implements Bucket {
         ObjectMapper.upload(reply.getUpload()),
         reply.getPartsList().stream().map(ObjectMapper::part).toList(),
         reply.getMore(),
-        reply.getCompleting());
+        reply.getCompleting(),
+        reply.getChecksum());
   }
 
   @Override
