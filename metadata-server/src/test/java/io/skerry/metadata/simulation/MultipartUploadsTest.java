@@ -126,7 +126,11 @@ class MultipartUploadsTest {
     for (int number = 1; number <= 6; number++) {
       ids(putPart(ALICE, number, 1_000, PART_BYTES));
     }
-    assertEquals(List.of(), ids(complete("e", WriteCondition.NONE)));
+    var content = ObjectAttributes.ofContent("e", "sum", List.of());
+    var first =
+        new CompleteUpload(
+            fixture.tick(), ALICE, key("d/k"), upload, parts, content, WriteCondition.NONE);
+    assertEquals(List.of(), ids(objects.run(ALICE, first)));
     assertFalse(fixture.exists("b/d"));
     assertFails(
         ErrorCode.NOT_FOUND,
@@ -145,6 +149,7 @@ class MultipartUploadsTest {
       assertEquals(
           6_000L * PART_BYTES, WrittenObject.of(ids(complete("e", WriteCondition.NONE))).size());
       assertEquals(0, fixture.stat("b/d/k").extras().holeBytes());
+      assertEquals("sum", fixture.stat("b/d/k").object().checksum());
     }
     assertEquals(aborted ? 0 : 6_000L * PART_BYTES, usedBytes());
   }

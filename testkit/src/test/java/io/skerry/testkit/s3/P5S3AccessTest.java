@@ -32,6 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.CORSRule;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
@@ -112,6 +113,33 @@ final class P5S3AccessTest extends GatewayFixture {
       socket.getOutputStream().write(head.getBytes(UTF_8));
       socket.getOutputStream().write(new byte[20_000_000]);
       assertEquals("HTTP/1.1 403", new String(socket.getInputStream().readNBytes(12), UTF_8));
+    }
+  }
+
+  @Test
+  void theHostNameCanSelectTheBucket() throws Exception {
+    put("k", "hosted");
+    int port = gateway.endpoint().getPort();
+    var hosted =
+        gateway
+            .presignerBuilder(key)
+            .endpointOverride(URI.create("http://localhost:" + port))
+            .serviceConfiguration(S3Configuration.builder().build());
+    try (S3Presigner presigner = hosted.build();
+        Socket socket = new Socket(gateway.endpoint().getHost(), port)) {
+      var url =
+          presigner
+              .presignGetObject(
+                  it ->
+                      it.signatureDuration(Duration.ofMinutes(5))
+                          .getObjectRequest(get -> get.bucket(bucket).key("k")))
+              .url();
+      String head =
+          "GET /k?%s HTTP/1.0\r\nHost: %s.localhost:%d\r\n\r\n"
+              .formatted(url.getQuery(), bucket, port);
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      assertTrue(response.endsWith("\r\nhosted"), response);
     }
   }
 
@@ -219,7 +247,7 @@ final class P5S3AccessTest extends GatewayFixture {
         .untilAsserted(
             () ->
                 assertError(
-                    "InvalidAccessKeyId", () -> client.listObjectsV2(it -> it.bucket(bucket))));
+                    "InvalidAccessKeyId", () -> client.listBuckets(it -> it.prefix("none"))));
     assertEquals(List.of(), keys());
   }
 

@@ -118,12 +118,15 @@ public final class TestGateway implements AutoCloseable {
   }
 
   public S3Presigner presigner(NewS3Key key) {
+    return presignerBuilder(key).build();
+  }
+
+  S3Presigner.Builder presignerBuilder(NewS3Key key) {
     return S3Presigner.builder()
         .endpointOverride(endpoint())
         .region(Region.US_EAST_1)
         .serviceConfiguration(S3Configuration.builder().pathStyleAccessEnabled(true).build())
-        .credentialsProvider(credentials(key))
-        .build();
+        .credentialsProvider(credentials(key));
   }
 
   private static StaticCredentialsProvider credentials(NewS3Key key) {

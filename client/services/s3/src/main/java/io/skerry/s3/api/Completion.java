@@ -96,9 +96,7 @@ final class Completion {
     Checksum.ofStored(status.checksum())
         .ifPresent(
             it -> xml.add(it.algorithm().element(), it.value()).add("ChecksumType", it.type()));
-    ObjectWrites.encrypted(call.exchange())
-        .header(ObjectWrites.VERSION_HEADER, status.versionId())
-        .send(xml);
+    ObjectWrites.describe(call.exchange(), status).send(xml);
   }
 
   /// Compares the request with the stored parts, and returns the checksum of the object.

@@ -98,9 +98,7 @@ final class Copy {
     Checksum.ofStored(status.checksum())
         .ifPresent(
             it -> xml.add(it.algorithm().element(), it.value()).add("ChecksumType", it.type()));
-    ObjectWrites.encrypted(call.exchange())
-        .header(ObjectWrites.VERSION_HEADER, status.versionId())
-        .send(xml);
+    ObjectWrites.describe(call.exchange(), status).send(xml);
   }
 
   private ObjectMetadata metadata(ObjectMetadata original) throws S3Exception {

@@ -144,6 +144,7 @@ final class Download {
 
   private void start(ByteRange selected) {
     ObjectWrites.describe(exchange, status)
+        .header(ObjectWrites.VERSION_HEADER, status.versionId())
         .header("Last-Modified", Dates.format(status.modified()));
     if (!modified) {
       exchange

@@ -80,11 +80,14 @@ final class ObjectWrites {
     return new ContentTag(digests.md5(), digests.checksum().map(Checksum::stored).orElse(""));
   }
 
-  /// Sets the response headers that identify an object.
+  /// Sets the response headers that identify an object. Amazon S3 does not report that a write has
+  /// created the null version.
   static Exchange describe(Exchange exchange, ObjectStatus status) {
     return encrypted(exchange)
         .header("ETag", Conditions.quote(status.etag()))
-        .header(VERSION_HEADER, status.versionId());
+        .header(
+            VERSION_HEADER,
+            status.versionId().equals(Bucket.NULL_VERSION) ? "" : status.versionId());
   }
 
   static void describe(Exchange exchange, Checksum checksum) {
