@@ -97,7 +97,7 @@ final class S3MultipartTest extends GatewayFixture {
 
   @Test
   void partsCanBeListedAndReadBack() {
-    var request = upload("SHA256", null).build();
+    var request = upload("SHA256", "COMPOSITE").build();
     var parts =
         secure
             .listPartsPaginator(
@@ -173,7 +173,7 @@ final class S3MultipartTest extends GatewayFixture {
   @Test
   void anAbortAfterAGatewayFailureNeverDamagesAPublishedObject() throws Exception {
     for (boolean finishFirst : List.of(false, true)) {
-      var request = upload("CRC32", null).build();
+      var request = upload("CRC32", "COMPOSITE").build();
       try (TestGateway failing = TestGateway.http(cluster)) {
         S3Client client = failing.client(key);
         client.headBucket(it -> it.bucket(bucket));

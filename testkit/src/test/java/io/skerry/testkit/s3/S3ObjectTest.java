@@ -358,13 +358,8 @@ final class S3ObjectTest extends GatewayFixture {
         s3.getObjectAcl(it -> it.bucket(bucket).key("k")).grants().getFirst().grantee().id());
     try (ServerMetrics metrics = new ServerMetrics()) {
       secureGateway.server().bindMetrics(metrics);
-      await()
-          .until(
-              () ->
-                  metrics
-                      .scrape()
-                      .contains(
-                          "skerry_s3_errors_total{code=\"NotImplemented\",operation=\"PutObject\"} 1"));
+      String series = "skerry_s3_errors_total{code=\"NotImplemented\",operation=\"PutObject\"} 1";
+      await().until(() -> metrics.scrape().contains(series));
     }
   }
 }

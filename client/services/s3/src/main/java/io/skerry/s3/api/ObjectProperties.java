@@ -11,12 +11,11 @@ import io.skerry.s3.wire.XmlElement;
 import io.skerry.s3.wire.XmlWriter;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 
 /// The tags and attributes of an object.
 final class ObjectProperties {
-  private static final Set<String> ATTRIBUTES =
-      Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
+  private static final List<String> ATTRIBUTES =
+      List.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
 
   private ObjectProperties() {}
 
@@ -67,7 +66,7 @@ final class ObjectProperties {
         List.of(call.request().header("x-amz-object-attributes").split("\\s*,\\s*", -1));
     if (!ATTRIBUTES.containsAll(wanted)) {
       throw S3Error.INVALID_ARGUMENT.because(
-          "x-amz-object-attributes must list ETag, Checksum, ObjectParts, StorageClass or ObjectSize.");
+          "x-amz-object-attributes must list some of " + ATTRIBUTES + ".");
     }
     ObjectHead head = head(call);
     ObjectStatus status = head.status();

@@ -75,7 +75,7 @@ public record Signature(Proof proof, String timestamp) {
 
   static S3Exception mismatch() {
     return S3Error.SIGNATURE_DOES_NOT_MATCH.because(
-        "The signature does not match. Check the secret key, and that no proxy changes the request.");
+        "The signature does not match. Check the secret key, and any proxy on the way.");
   }
 
   /// Verifies a Version 4 signature.

@@ -18,7 +18,8 @@ public record Checksum(ChecksumAlgorithm algorithm, String value) {
 
   private static final Pattern STORED =
       Pattern.compile(
-          "(CRC32C?|CRC64NVME|SHA1|SHA256):((?:[\\p{Alnum}+/]{4})*[\\p{Alnum}+/]{2}(?:==|[\\p{Alnum}+/]=)(?:-\\d+)?)");
+          "(CRC32C?|CRC64NVME|SHA1|SHA256):"
+              + "((?:[\\p{Alnum}+/]{4})*[\\p{Alnum}+/]{2}[\\p{Alnum}+/=]=(?:-\\d+)?)");
 
   static Checksum of(ChecksumAlgorithm algorithm, byte[] digest) {
     return new Checksum(algorithm, Base64.getEncoder().encodeToString(digest));

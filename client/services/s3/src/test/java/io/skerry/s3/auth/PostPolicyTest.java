@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PostPolicyTest {
   private static final String CONDITIONS =
-      "{'bucket':'b'},['starts-with','$Key','in/'],['starts-with','$content-type','image/'],['content-length-range',2,'5']";
+      "{'bucket':'b'},['starts-with','$Key','in/'],['starts-with','$content-type','image/'],"
+          + "['content-length-range',2,'5']";
 
   private static PostPolicy policy(String conditions) throws S3Exception {
     return parse("{'expiration':'2026-05-24T12:00:01.000Z','conditions':[" + conditions + "]}");
