@@ -220,7 +220,7 @@ class P5GatewayRoleTest {
     assertEquals(
         Scopes.of(files, "/demo/role-exported", true), Scopes.of(files, "/s3/role-link", true));
     files.createSymbolicLink("/s3/role-root", "/");
-    assertRefused(ErrorCode.CROSS_NAMESPACE, () -> Scopes.of(files, "/s3/role-root", true));
+    assertRefused(ErrorCode.NOT_A_DIRECTORY, () -> Scopes.of(files, "/s3/role-root", true));
     try (Skerry bob = cluster.connect("bob")) {
       assertThrows(SkerryException.class, () -> bob.files().delete("/s3/role-link"));
     }
