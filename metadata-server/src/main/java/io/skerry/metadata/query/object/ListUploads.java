@@ -48,13 +48,14 @@ public record ListUploads(Caller caller, FileTarget bucket, KeyRange range, long
       if (row == null || range.isPast(key)) {
         break;
       }
-      if (examined > KeyRange.BUDGET && !key.equals(previous)) {
+      // The position of the next page must not reveal a key that is hidden from the caller.
+      if (examined > KeyRange.BUDGET && !key.equals(previous) && isVisible(state, row, directory)) {
         return new KeyRange.Page<>(entries, prefixes, key);
       }
       previous = key;
       remaining = all.after(row.key());
       Optional<String> common = range.commonPrefix(key);
-      if (!isListed(state, row, directory)) {
+      if (row.isAborted() || row.isCompleted() || !isVisible(state, row, directory)) {
         continue;
       }
       if (common.isEmpty()) {
@@ -68,10 +69,8 @@ public record ListUploads(Caller caller, FileTarget bucket, KeyRange range, long
     return new KeyRange.Page<>(entries, prefixes, "");
   }
 
-  private boolean isListed(StateReader state, MultipartUpload row, Inode directory) {
-    if (row.isAborted()
-        || row.isCompleted()
-        || !MultipartUploads.isVisible(row, caller, directory)) {
+  private boolean isVisible(StateReader state, MultipartUpload row, Inode directory) {
+    if (!MultipartUploads.isVisible(row, caller, directory)) {
       return false;
     }
     try {
