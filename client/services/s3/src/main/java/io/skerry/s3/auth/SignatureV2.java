@@ -70,6 +70,9 @@ final class SignatureV2 {
         query.add(value.isEmpty() ? name : name + '=' + value);
       }
     }
+    if (request.key().isEmpty() && !request.bucket().isEmpty()) {
+      return "/" + request.bucket() + "/" + query; // boto3 signs this slash without sending it
+    }
     return (request.target().virtualHost() ? "/" + request.bucket() : "")
         + request.rawPath()
         + query;
