@@ -50,7 +50,7 @@ final class DelegationTokens {
                     .cluster()
                     .createAccessToken("", "Hadoop, renewer " + renewer, ttl));
     return token(
-        identifier(created.status().user(), renewer, created.status().expires()),
+        identifier(created.status().user(), renewer, created.status().expires().orElseThrow()),
         created.text(),
         uri);
   }
