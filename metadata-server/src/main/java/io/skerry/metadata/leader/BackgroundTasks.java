@@ -247,18 +247,7 @@ public final class BackgroundTasks {
           FIVE_SECONDS,
           "site recovery points" + name,
           () -> SiteRecoveryPoints.advance(replica, clock));
-      runner.every(
-          SECOND,
-          "file versions" + name,
-          unlessPaused(Job.GC, new VersionExpiry(replica, clock)::run));
-      runner.every(
-          SECOND,
-          "staged files" + name,
-          unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
-      runner.every(
-          SECOND,
-          "multipart uploads" + name,
-          unlessPaused(Job.GC, new UploadExpiry(replica, clock)::run));
+      startExpiry(replica, name);
       runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
       runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
       runner.every(
@@ -274,6 +263,21 @@ public final class BackgroundTasks {
       runner.every(SECOND, "retained chunks" + name, tasks.backups()::release);
       runner.every(SECOND, "removed nodes" + name, tasks::purgeRemovedNodes);
     }
+  }
+
+  private void startExpiry(GroupReplica replica, String name) {
+    runner.every(
+        SECOND,
+        "file versions" + name,
+        unlessPaused(Job.GC, new VersionExpiry(replica, clock)::run));
+    runner.every(
+        SECOND,
+        "staged files" + name,
+        unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
+    runner.every(
+        FIVE_SECONDS,
+        "multipart uploads" + name,
+        unlessPaused(Job.GC, new UploadExpiry(replica, clock)::run));
   }
 
   private void startNamespacePurge(GroupReplica replica) {

@@ -326,16 +326,7 @@ final class RandomCallsTest {
       if (isDeletionOfOwnNamespace(request)) {
         return;
       }
-      MethodDescriptor<Message, Message> untyped =
-          MethodDescriptor.<Message, Message>newBuilder()
-              .setType(MethodDescriptor.MethodType.UNARY)
-              .setFullMethodName(method.getFullMethodName())
-              .setRequestMarshaller(ProtoUtils.marshaller(request.getDefaultInstanceForType()))
-              .setResponseMarshaller(
-                  ProtoUtils.marshaller(
-                      com.google.protobuf.DynamicMessage.getDefaultInstance(
-                          schema.getOutputType())))
-              .build();
+      MethodDescriptor<Message, Message> untyped = untyped(method, request, schema.getOutputType());
       boolean waits = LONG_POLL_METHODS.contains(schema.getName());
       boolean joins = JoinServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
       Message sent = joins ? request : memory.pad(request);
@@ -365,6 +356,20 @@ final class RandomCallsTest {
             ErrorCode.INTERNAL, LocalServers.code(refused), refused + " for " + description);
       }
       throw refused;
+    }
+
+    private static MethodDescriptor<Message, Message> untyped(
+        MethodDescriptor<?, ?> method,
+        Message request,
+        com.google.protobuf.Descriptors.Descriptor response) {
+      return MethodDescriptor.<Message, Message>newBuilder()
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName(method.getFullMethodName())
+          .setRequestMarshaller(ProtoUtils.marshaller(request.getDefaultInstanceForType()))
+          .setResponseMarshaller(
+              ProtoUtils.marshaller(
+                  com.google.protobuf.DynamicMessage.getDefaultInstance(response)))
+          .build();
     }
 
     private static boolean isDeletionOfOwnNamespace(Message request) {

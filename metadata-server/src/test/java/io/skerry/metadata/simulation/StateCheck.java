@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Checks the invariants that hold in every committed state of a namespace.
 final class StateCheck {
@@ -78,6 +79,20 @@ final class StateCheck {
     }
   }
 
+  /// Returns the inodes that a row other than a dentry owns, and asserts that each has one owner.
+  private Set<InodeId> unlinkedInodes() {
+    Set<InodeId> owned = new TreeSet<>();
+    Stream.of(
+            store.all(DetachedInode.class).stream().map(DetachedInode::inode),
+            store.all(TrashedInode.class).stream().map(TrashedInode::inode),
+            store.all(StagedInode.class).stream().map(StagedInode::inode),
+            store.all(UploadPart.class).stream().map(UploadPart::inode),
+            store.all(MultipartUpload.class).stream().flatMap(row -> row.inode().stream()))
+        .flatMap(ids -> ids)
+        .forEach(id -> assertTrue(owned.add(id), () -> "inode " + id + " has two owners"));
+    return owned;
+  }
+
   private void checkTree() {
     Map<InodeId, Integer> entries = new TreeMap<>();
     Map<InodeId, Integer> directories = new TreeMap<>();
@@ -94,24 +109,7 @@ final class StateCheck {
         assertEquals(entry.parent().value(), child.parent(), () -> "parent of " + child);
       }
     }
-    Set<InodeId> detached = new TreeSet<>();
-    store.all(DetachedInode.class).forEach(row -> detached.add(row.inode()));
-    store
-        .all(TrashedInode.class)
-        .forEach(
-            row ->
-                assertTrue(
-                    detached.add(row.inode()),
-                    () -> "both trashed and detached, or trashed twice: " + row));
-    store
-        .all(UploadPart.class)
-        .forEach(row -> assertTrue(detached.add(row.inode()), row::toString));
-    store.all(MultipartUpload.class).stream()
-        .flatMap(row -> row.inode().stream())
-        .forEach(id -> assertTrue(detached.add(id), id::toString));
-    store
-        .all(StagedInode.class)
-        .forEach(row -> assertTrue(detached.add(row.inode()), row::toString));
+    Set<InodeId> detached = unlinkedInodes();
     for (Inode inode : inodes.values()) {
       boolean unlinked = inode.links() == 0;
       assertEquals(unlinked, detached.contains(inode.id()), () -> "detached " + inode);

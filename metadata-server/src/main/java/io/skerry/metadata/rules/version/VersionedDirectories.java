@@ -133,8 +133,9 @@ public final class VersionedDirectories {
         && state.scan(RestorePointIndex.versions(namespace), 1).isEmpty()) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
-          "The directory keeps every version, and the history of /%s has reached its limit; delete versions or snapshots, or raise the limit"
-              .formatted(settings.name()));
+          "The directory keeps every version, and the history of /"
+              + settings.name()
+              + " has reached its limit; delete versions or snapshots, or raise the limit");
     }
   }
 }
