@@ -32,8 +32,8 @@ final class ObjectRows {
     return row.setEtag(r.etag())
         .setChecksum(r.checksum())
         .addAllParts(encodeRuns(r.parts()))
-        .setDirectoryKind(r.kind().ordinal())
-        .setVersioning(r.versioning().ordinal())
+        .setDirectoryKind(r.kind().number())
+        .setVersioning(r.versioning().number())
         .build();
   }
 
@@ -43,15 +43,8 @@ final class ObjectRows {
         r.getChecksum(),
         decodeRuns(r.getPartsList()),
         r.hasVersion() ? version(r.getVersion()) : ObjectVersion.NONE,
-        constant(ObjectAttributes.DirectoryKind.values(), r.getDirectoryKind()),
-        constant(ObjectAttributes.Versioning.values(), r.getVersioning()));
-  }
-
-  private static <E> E constant(E[] values, int ordinal) {
-    if (ordinal < 0 || ordinal >= values.length) {
-      throw new IllegalArgumentException("unknown constant " + ordinal);
-    }
-    return values[ordinal];
+        ObjectAttributes.DirectoryKind.ofNumber(r.getDirectoryKind()),
+        ObjectAttributes.Versioning.ofNumber(r.getVersioning()));
   }
 
   static ObjectVersionRow message(ObjectVersion r) {

@@ -75,14 +75,12 @@ public record CompleteUpload(
     path.requireWritable();
     Completion progress = row.completion().isPresent() ? row.completion().get() : begin(state);
     checkCondition(path);
-    List<UploadPart> page;
-    while (!(page = state.scan(row.id().parts(0), MultipartUploads.PAGE)).isEmpty()) {
-      for (UploadPart part : page) {
-        progress = consume(state, part, progress);
-        if (state.size() >= MultipartUploads.MAX_ROWS) {
-          state.put(row.changedAt(nowNanos, Optional.of(progress)));
-          return Outcome.done();
-        }
+    // Each part changes a row, so the budget ends before a full page does.
+    for (UploadPart part : state.scan(row.id().parts(0), MultipartUploads.MAX_ROWS)) {
+      progress = consume(state, part, progress);
+      if (state.size() >= MultipartUploads.MAX_ROWS) {
+        state.put(row.changedAt(nowNanos, Optional.of(progress)));
+        return Outcome.done();
       }
     }
     if (progress.inode() == 0) {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.model.file;
 
+import io.skerry.metadata.model.EnumNumbers;
 import io.skerry.metadata.model.KeyBytes;
 import java.util.List;
 import java.util.UUID;
@@ -25,21 +26,49 @@ public record ObjectAttributes(
   /// @param checksum empty if it is not recorded
   public record PartRun(long size, int count, String checksum) {}
 
-  /// The ordinals are persisted.
+  /// The numbers are persisted.
   public enum DirectoryKind {
     /// A common prefix, even while it is empty.
-    ORDINARY,
+    ORDINARY(0),
     /// Created for the keys below it, and deleted with the last of them.
-    IMPLICIT,
+    IMPLICIT(1),
     /// Also an empty object, whose key ends in `/`.
-    MARKER
+    MARKER(2);
+
+    private final int number;
+
+    DirectoryKind(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+
+    public static DirectoryKind ofNumber(int number) {
+      return EnumNumbers.find(values(), DirectoryKind::number, number, "directory kind");
+    }
   }
 
-  /// The ordinals are persisted. Of the settings along a path, the last constant applies.
+  /// The numbers are persisted. Of the settings along a path, the last constant applies.
   public enum Versioning {
-    NEVER_ENABLED,
-    SUSPENDED,
-    ENABLED
+    NEVER_ENABLED(0),
+    SUSPENDED(1),
+    ENABLED(2);
+
+    private final int number;
+
+    Versioning(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+
+    public static Versioning ofNumber(int number) {
+      return EnumNumbers.find(values(), Versioning::number, number, "versioning state");
+    }
   }
 
   public ObjectAttributes {

@@ -274,8 +274,8 @@ final class ObjectScan {
       case null, default -> {}
     }
     long newest = isResumed(key) ? history.following(query.afterVersion()) : Long.MAX_VALUE;
-    for (List<KeyHistory.Entry> page;
-        !isFull() && !(page = history.past(newest, PAGE)).isEmpty(); ) {
+    while (newest >= 0 && !isFull()) {
+      List<KeyHistory.Entry> page = history.past(newest, PAGE);
       for (int i = 0; i < page.size() && !isFull(); i++) {
         addPast(
             KeyRange.decode(key), history, page.get(i), latest.equals(Optional.of(page.get(i))));

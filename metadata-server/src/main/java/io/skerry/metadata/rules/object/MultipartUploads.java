@@ -26,8 +26,6 @@ public final class MultipartUploads {
   /// A command that has changed this many rows starts on no further part.
   public static final int MAX_ROWS = 8_000;
 
-  public static final int PAGE = 256;
-
   private MultipartUploads() {}
 
   /// Returns an upload that the caller may see, unless it was aborted.
