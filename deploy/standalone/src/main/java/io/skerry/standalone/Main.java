@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
     description = {
       "The first start initializes DIR and creates the namespace /data with one replica. Host, port"
           + " and site are fixed at the first start. Other machines can join if --host is given.",
-      "The S3 gateway listens on loopback port PORT+30 if that is free at the first start. Change or"
-          + " disable it in DIR/gateway/conf/s3.yaml.",
+      "The S3 gateway listens on loopback port PORT+30 if that is free at the first start."
+          + " Change or disable it in DIR/gateway/conf/s3.yaml.",
       "Set SKERRY_SERVER_HEAP for the heap size (default: by memory) and SKERRY_SERVER_OPTS for"
           + " other JVM options."
     },

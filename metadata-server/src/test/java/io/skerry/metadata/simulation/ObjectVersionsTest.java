@@ -31,6 +31,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,7 @@ class ObjectVersionsTest {
     trash.setRetention(seed / 3 * 1_000);
     KEYS.forEach(key -> model.put(key, new ArrayList<>()));
     objects.put("d/k", 1_000);
-    model.get("d/k").add(new Version("null", 1_000));
+    history("d/k").add(new Version("null", 1_000));
     objects.setVersioning(true);
     for (int step = 1; step <= 300; step++) {
       change(random, KEYS.get(random.nextInt(KEYS.size())), step);
@@ -82,8 +83,12 @@ class ObjectVersionsTest {
     assertTrue(fixture.store().all(FileVersion.class).stream().noneMatch(FileVersion::isPermanent));
   }
 
+  private List<Version> history(String key) {
+    return Objects.requireNonNull(model.get(key));
+  }
+
   private void change(Random random, String key, int size) throws RejectedException {
-    List<Version> versions = model.get(key);
+    List<Version> versions = history(key);
     boolean exists = fixture.exists("b/" + key);
     int choice = random.nextInt(suspended ? 7 : 11);
     if (choice < 2) {
@@ -111,18 +116,18 @@ class ObjectVersionsTest {
               .filter(it -> (it + "/").startsWith(path + "/") && fixture.exists("b/" + it))
               .toList();
       files.delete("b/" + path, /* permanently= */ false);
-      deleted.forEach(it -> model.get(it).addFirst(new Version("implicit", MARKER)));
+      deleted.forEach(it -> history(it).addFirst(new Version("implicit", MARKER)));
     }
   }
 
   private void add(String key, Version version) {
     assertEquals(suspended, version.id().equals("null"));
-    model.get(key).removeIf(it -> it.id().equals("implicit") || it.id().equals(version.id()));
-    model.get(key).addFirst(version);
+    history(key).removeIf(it -> it.id().equals("implicit") || it.id().equals(version.id()));
+    history(key).addFirst(version);
   }
 
   private void deleteVersion(String key, int index) throws RejectedException {
-    List<Version> versions = model.get(key);
+    List<Version> versions = history(key);
     String id = versions.remove(index).id();
     ids(
         objects.delete(
@@ -141,7 +146,7 @@ class ObjectVersionsTest {
     Map<String, List<Version>> listed = new TreeMap<>();
     KEYS.forEach(key -> listed.put(key, new ArrayList<>()));
     for (ObjectStatus status : objects.versions(ALICE, pageSize)) {
-      List<Version> versions = listed.get(status.key());
+      List<Version> versions = Objects.requireNonNull(listed.get(status.key()));
       assertEquals(versions.isEmpty(), status.latest(), status::toString);
       versions.add(
           new Version(
@@ -152,7 +157,7 @@ class ObjectVersionsTest {
     assertEquals(model, listed);
     List<String> current =
         KEYS.stream()
-            .filter(it -> !model.get(it).isEmpty() && model.get(it).getFirst().size() != MARKER)
+            .filter(it -> !history(it).isEmpty() && history(it).getFirst().size() != MARKER)
             .toList();
     assertEquals(ObjectFixture.sorted(current), objects.keys(ALICE, "", "", pageSize));
     assertEquals(

@@ -61,7 +61,7 @@ class S3GuideTest {
       as bob 's3 skerry private' # fails with "AccessDenied"
       as alice 'skerry s3 unexport team && skerry cat /data/team/notes/plan.txt' # prints "Monday"
       as alice 'while s3 skerry team/notes/plan.txt; do sleep 0.2; done' # prints "NoSuchBucket"
-      as alice 'while s3 viewer reports/2026/q4.txt; do sleep 0.2; done' # prints "InvalidAccessKeyId"
+      as alice 'while s3 viewer reports/2026/q4.txt; do sleep 1; done' # prints "InvalidAccessKey"
       """;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,8 +45,14 @@ class S3ViewsTest {
   private static FileSystem files;
   private static S3Client s3;
 
-  private final String bucket = TestGateway.newBucket(s3);
-  private final String root = "/s3/" + bucket;
+  private String bucket;
+  private String root;
+
+  @BeforeEach
+  void createBucket() {
+    bucket = TestGateway.newBucket(s3);
+    root = "/s3/" + bucket;
+  }
 
   @BeforeAll
   static void start(LocalCluster cluster) throws IOException {

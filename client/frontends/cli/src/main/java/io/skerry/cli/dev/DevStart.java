@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
     header = "Start the local cluster, creating it if necessary.",
     description =
         "Without options, starts the existing cluster or standalone server. With options, converts"
-            + " a standalone server to a multi-process cluster and replicates its data. Also starts an S3"
-            + " gateway, unless SKERRY_NO_S3 is set.",
+            + " a standalone server to a multi-process cluster and replicates its data. Also"
+            + " starts an S3 gateway, unless SKERRY_NO_S3 is set.",
     footer = {
       "  skerry dev start",
       "  skerry dev start --metadata 3 --storage 4 --sites 2",

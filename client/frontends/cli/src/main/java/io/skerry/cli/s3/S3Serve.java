@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
     name = "serve",
     header = "Run an S3 gateway in the foreground.",
     description = {
-      "Run it as a gateway (see skerry token create) or as an administrator, which creates a gateway"
-          + " identity in DIR. It keeps no other state, so any number of gateways can serve the same"
-          + " clients. A standalone server already includes one.",
+      "Run it as a gateway (see skerry token create) or as an administrator, which creates a"
+          + " gateway identity in DIR. It keeps no other state, so any number of gateways can serve"
+          + " the same clients. A standalone server already includes one.",
       "Logs to standard output. The distribution has a unit for this command,"
           + " systemd/skerry-s3.service."
     },
