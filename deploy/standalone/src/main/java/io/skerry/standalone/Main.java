@@ -163,10 +163,10 @@ public final class Main {
                 layout.dir(),
                 environment.variable("SKERRY_COMMAND").orElse("skerry"));
     banner.lines().forEach(Main::print);
-    opened.gatewayStatus().ifPresent(Main::print);
     opened.protection().stream()
         .flatMap(it -> it.lines().stream())
         .forEach(line -> print(Character.toUpperCase(line.charAt(0)) + line.substring(1)));
+    opened.gatewayStatus().ifPresent(Main::print);
   }
 
   /// The first caller determines the exit code. A disk that hangs does not prevent the exit.

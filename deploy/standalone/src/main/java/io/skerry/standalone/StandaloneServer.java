@@ -67,11 +67,12 @@ public final class StandaloneServer implements AutoCloseable {
   public void start() throws IOException {
     gateway = configureGateway();
     startNode(metadataNode());
+    // Only a new gateway delays readiness, because keys are printed with its registered endpoint.
+    Optional<EmbeddedGateway> first = gateway.filter(_ -> !new LocalGateway(layout).hasIdentity());
     directory.startNodes(
         node -> {
-          // The cluster can now issue identities. The gateway starts alongside the other nodes.
-          if (node.role() == ServerRole.STORAGE) {
-            gateway.ifPresent(EmbeddedGateway::start);
+          if (node.role() == ServerRole.STORAGE) { // the cluster can now issue identities
+            first.ifPresent(EmbeddedGateway::start);
           }
           startNode(node);
         });
@@ -80,8 +81,11 @@ public final class StandaloneServer implements AutoCloseable {
           RefusalCode.NODE_REMOVED,
           "all nodes in " + layout.dir() + " were removed from the cluster");
     }
-    var _ = gatewayStatus();
+    var _ = first.map(EmbeddedGateway::awaitStart);
     directory.markReady();
+    if (first.isEmpty()) {
+      gateway.ifPresent(EmbeddedGateway::start);
+    }
   }
 
   private Optional<EmbeddedGateway> configureGateway() throws IOException {
@@ -96,6 +100,7 @@ public final class StandaloneServer implements AutoCloseable {
   }
 
   /// Returns a line with the S3 endpoint or the reason why there is none, unless it is disabled.
+  /// Waits briefly for the gateway to start.
   public Optional<String> gatewayStatus() {
     return gateway.map(EmbeddedGateway::awaitStart);
   }

@@ -25,6 +25,9 @@ public final class GatewayIdentity {
   /// The name of the gateways that are set up automatically.
   public static final String NAME = "s3-gateway";
 
+  /// The subdirectory of an identity that was issued automatically.
+  public static final String DIRECTORY = "identity";
+
   private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
 
   private GatewayIdentity() {}
@@ -47,7 +50,7 @@ public final class GatewayIdentity {
           "only an administrator or a gateway can serve S3; pass --as admin, or join with a token"
               + " from: skerry token create gateway NAME");
     }
-    Path files = dir.resolve("identity");
+    Path files = dir.resolve(DIRECTORY);
     Optional<ClientConfig> stored = read(caller, files).filter(GatewayIdentity::isAccepted);
     if (stored.isPresent()) {
       return stored.get();

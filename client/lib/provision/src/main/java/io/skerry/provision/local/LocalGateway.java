@@ -68,6 +68,11 @@ public record LocalGateway(LocalLayout layout) {
         .orElseThrow();
   }
 
+  /// Returns whether the gateway has obtained an identity before.
+  public boolean hasIdentity() {
+    return Files.exists(dir().resolve(GatewayIdentity.DIRECTORY));
+  }
+
   /// Returns the gateway's identity, which the cluster's administrator issues if necessary.
   public ClientConfig identity() throws IOException {
     return GatewayIdentity.obtain(
