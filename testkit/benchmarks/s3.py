@@ -137,7 +137,8 @@ def start_minio():
 def start_seaweedfs():
     env = os.environ | dict(AWS_ACCESS_KEY_ID=PEER_KEY[0], AWS_SECRET_ACCESS_KEY=PEER_KEY[1])
     (scratch / "seaweedfs").mkdir()
-    command = "weed server -dir . -ip 127.0.0.1 -volume.max 100 -volume.minFreeSpace 0 -master.volumeSizeLimitMB 1024 -s3"
+    command = ("weed server -s3 -dir . -ip 127.0.0.1 -volume.max 100 -volume.minFreeSpace 0"
+               " -master.volumeSizeLimitMB 1024")
     process = stack.enter_context(spawn("seaweedfs", *command.split(), env=env, cwd=scratch / "seaweedfs"))
     return process, Client(8333, PEER_KEY)
 

@@ -312,7 +312,7 @@ def verify():
     url = s3.generate_presigned_url("get_object", {"Bucket": BUCKET, "Key": name})
     response = urllib.request.urlopen(url, context=ssl.create_default_context(cafile=CERTIFICATE), timeout=TIMEOUT)
     require(digest(response.read()) == ledger[name], "a presigned URL returned other data")
-    print(f"{len(ledger)} objects and {len(appended)} conditional writes are intact, and both views list the same files")
+    print(f"{len(ledger)} objects and {len(appended)} conditional writes are intact, and both listings agree")
 
 
 def main(gateways):
