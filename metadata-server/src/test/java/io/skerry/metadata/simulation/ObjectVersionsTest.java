@@ -17,6 +17,7 @@ import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.VersionFixture;
 import io.skerry.metadata.command.deletion.PurgeCheck;
 import io.skerry.metadata.command.fs.PurgeVersions;
+import io.skerry.metadata.command.gc.ExpireTrash;
 import io.skerry.metadata.command.object.SetVersioning;
 import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.history.FileVersion;
@@ -179,6 +180,24 @@ class ObjectVersionsTest {
     files.run(ALICE, new PurgeVersions(ALICE, at("b/k")));
     assertEquals(0, files.count());
     assertEquals(List.of(), fixture.store().all(DeleteMarker.class));
+  }
+
+  @Test
+  void aLargeDeletedTreeBecomesVersionsWhenItLeavesTheTrash() throws RejectedException {
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 0));
+    trash.setRetention(1_000);
+    objects.setVersioning(true);
+    for (int i = 0; i < 560; i++) {
+      objects.put("t/" + i % 2 + "/" + i, 0);
+    }
+
+    files.delete("b/t", /* permanently= */ false);
+    fixture.runOk(new ExpireTrash(fixture.tick(), NAMESPACE, Long.MAX_VALUE, 1_000));
+    files.settle();
+
+    assertEquals(
+        560, objects.versions(ALICE, 1_000).stream().filter(it -> !it.deleteMarker()).count());
+    objects.check();
   }
 
   @Test

@@ -156,7 +156,8 @@ final class HostileClientTest {
         }
       } finally {
         connections.forEach(RawHttp2Connection::close);
-        assertFalse(log().contains("MemoryError"), role + " ran out of memory: " + name);
+        assertFalse(
+            log().contains("MemoryError"), role + " ran out of memory: " + name + "\n" + log());
       }
     }
 

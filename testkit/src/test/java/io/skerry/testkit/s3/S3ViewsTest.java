@@ -6,16 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.client.TrashedFile;
 import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.Scopes;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.s3.BucketExports;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -151,6 +158,84 @@ class S3ViewsTest {
       put(bobs, "c/by-bob", "three");
       Contents.overwrite(files, team + "/c/by-bob", "four!".getBytes(UTF_8));
       assertEquals("four!", get(bobs, "c/by-bob"));
+    }
+  }
+
+  @Test
+  void aMemberOfABucketCannotDeletePermanently(LocalCluster cluster) throws IOException {
+    s3.putBucketVersioning(
+        it ->
+            it.bucket(bucket).versioningConfiguration(versioning -> versioning.status("Enabled")));
+    files.shares().add(root, "user:bob", NamespaceRole.WRITER, _ -> {});
+    String first = put(s3, "d/k", "one").versionId();
+    String second = put(s3, "d/k", "two").versionId();
+    try (Skerry bob = cluster.connect("bob");
+        S3Client bobs = gateway.client(gateway.newKey("bob"))) {
+      String own = "/s3/" + TestGateway.newBucket(bobs);
+      for (String version : List.of(first, second)) {
+        assertDenied(
+            () -> bobs.deleteObject(it -> it.bucket(bucket).key("d/k").versionId(version)));
+      }
+      assertRefused(ErrorCode.PERMISSION_DENIED, () -> bob.files().versions().purge(root + "/d/k"));
+      assertRefused(
+          ErrorCode.PERMISSION_DENIED, () -> bob.files().deleteTreePermanently(root + "/d"));
+      assertRefused(
+          ErrorCode.CROSS_NAMESPACE, () -> bob.files().rename(root + "/d", own + "/d", false));
+      bob.files().rename(root + "/d", root + "/e", false);
+      bob.files().deleteTree(root + "/e");
+      TrashedFile deleted = bob.files().trash().list(root).iterator().next();
+      assertRefused(
+          ErrorCode.CROSS_NAMESPACE, () -> bob.files().trash().restore(deleted, own + "/e"));
+      assertEquals(0, bob.files().trash().purge("s3", List.of(deleted)));
+    }
+    s3.deleteObject(it -> it.bucket(bucket).key("e/k").versionId(first));
+    assertEquals(
+        List.of(second),
+        s3.listObjectVersions(it -> it.bucket(bucket)).versions().stream()
+            .map(it -> it.versionId())
+            .toList());
+  }
+
+  private static void assertRefused(ErrorCode code, Executable call) {
+    assertEquals(code, assertThrows(SkerryException.class, call).errorCode());
+  }
+
+  @Test
+  void aBrokenLinkDoesNotHideOtherBuckets() throws IOException {
+    String broken = TestGateway.uniqueName();
+    files.createSymbolicLink(root + "/outside", "/demo");
+    files.createSymbolicLink("/s3/" + broken, root + "/outside/x");
+
+    assertTrue(s3.listBuckets().buckets().stream().anyMatch(it -> it.name().equals(bucket)));
+    assertError("NoSuchBucket", () -> s3.listObjectsV2(it -> it.bucket(broken)));
+  }
+
+  @Test
+  void anExportOutlastsTheObjectsInIt() throws IOException {
+    put(s3, "sub/one", "one");
+    String exported =
+        new BucketExports(alice).export(root + "/sub", TestGateway.uniqueName()).name();
+
+    s3.deleteObject(it -> it.bucket(bucket).key("sub/one"));
+
+    assertEquals(0, s3.listObjectsV2(it -> it.bucket(exported)).keyCount());
+  }
+
+  @Test
+  void aKeyThatExpiresWhileInUseIsRefused() throws Exception {
+    try (S3Client client =
+        gateway.client(
+            alice
+                .cluster()
+                .credentials()
+                .createS3Key("", "", Duration.ofSeconds(4), TokenScope.FULL))) {
+      assertError(
+          "InvalidAccessKeyId",
+          () -> {
+            for (long end = System.nanoTime() + 20_000_000_000L; System.nanoTime() < end; ) {
+              keys(client, "");
+            }
+          });
     }
   }
 

@@ -5,6 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
+import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
@@ -13,6 +14,8 @@ import java.util.List;
 /// against the directory. Thread-safe.
 public final class BucketExports {
   private static final String ROOT = "/" + Gateway.NAMESPACE;
+
+  private static final int SEARCH_PERMISSION = 1;
 
   private final Skerry skerry;
   private final FileSystem files;
@@ -36,6 +39,8 @@ public final class BucketExports {
     if (!files.stat(target).isDirectory()) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, directory);
     }
+    files.access(target, SEARCH_PERMISSION);
+    Scopes.keep(files, target);
     if (!files.exists(ROOT)) {
       skerry.cluster().credentials().prepareBuckets();
     }

@@ -5,7 +5,9 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.version.PathHistory;
@@ -29,6 +31,9 @@ public record PurgeVersions(Caller caller, FileTarget target) implements ClientC
     PathHistory path = PathHistory.resolve(state, caller, target).withPrimaryLink();
     if (path.current().filter(it -> !it.id().isLive()).isPresent()) {
       throw new RejectedException(ErrorCode.READ_ONLY);
+    }
+    for (VersionName name : path.names()) {
+      BucketOwnership.requireMayPurge(state, caller, target.namespace(), name.directory());
     }
     VersionRetention.Purged purged =
         new VersionRetention(state, target.namespace()).purge(caller, path);

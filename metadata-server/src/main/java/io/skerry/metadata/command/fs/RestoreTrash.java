@@ -16,6 +16,7 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.TrashSuccessors;
@@ -76,6 +77,9 @@ public record RestoreTrash(
       origin = origin.get().parent();
     }
     if (origin.isPresent()) {
+      if (target.isPresent()) {
+        BucketOwnership.requireMayMove(state, caller, row.parent(), directory);
+      }
       tree.requireNoHardLinks(inode, origin.get().directory().id(), directory);
     }
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);

@@ -28,6 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Verifies the signature of an S3 request for a gateway, and issues a short-lived certificate for
 /// its key (ADR 0049). Nothing is written, so retries are safe.
 final class S3KeyExchange {
+  /// Lets the requests that a gateway accepted just before a key expired finish. A failed TLS
+  /// handshake would look like an outage.
+  private static final long EXPIRY_GRACE_MILLIS = 30_000;
+
   /// The secrets that have been used, so that a key service is called once per key.
   private final Map<String, String> secrets = new ConcurrentHashMap<>();
 
@@ -97,9 +101,11 @@ final class S3KeyExchange {
             key.expiresAtMillis() - issuedAt.toEpochMilli(),
             0,
             CredentialRules.MAX_CERTIFICATE_TTL.toMillis());
+    long validMillis =
+        Math.min(ttlMillis + EXPIRY_GRACE_MILLIS, CredentialRules.MAX_CERTIFICATE_TTL.toMillis());
     var issuance =
         CertificateAuthority.Issuance.shortLived(
-            issuedAt, issuedAt.plusMillis(ttlMillis), CredentialIssuer.claim(key));
+            issuedAt, issuedAt.plusMillis(validMillis), CredentialIssuer.claim(key));
     PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, key.name());
     CertificateAuthority ca = issuer.loadCa();
     try {

@@ -20,6 +20,7 @@ import io.skerry.metadata.rules.inode.ImplicitDirectories;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -165,12 +166,12 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
     VersionRetention retention = new VersionRetention(state, namespace);
     switch (entry) {
       case KeyHistory.Current(Inode file) -> {
-        Permissions.requireMayPurge(caller);
+        requireMayPurge(path);
         Permissions.requireRemovable(state, caller, path.parent(), file);
         new Trash(state, nowNanos).removePermanently(path.entry().orElseThrow(), file);
       }
       case KeyHistory.Noncurrent(FileVersion row, VersionName name) -> {
-        Permissions.requireMayPurge(caller);
+        requireMayPurge(path);
         require(retention.canRemove(caller, row, name));
         retention.delete(List.of(row.generation()));
       }
@@ -182,6 +183,11 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
         }
       }
     }
+  }
+
+  private void requireMayPurge(ObjectPath path) throws RejectedException {
+    Permissions.requireMayPurge(caller);
+    BucketOwnership.requireMayPurge(state, caller, path.target().namespace(), path.parent().id());
   }
 
   private static void require(boolean removable) throws RejectedException {

@@ -27,7 +27,7 @@ public final class Permissions {
   public static final int STICKY = 01000;
   public static final int MAX_MODE = 07777;
 
-  private static final int MAX_DEPTH = 8_192;
+  static final int MAX_DEPTH = 8_192;
   private static final int GROUP_EXECUTE = 010;
   private static final int ANY_EXECUTE = 0111;
 

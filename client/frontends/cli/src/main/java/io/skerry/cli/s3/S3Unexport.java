@@ -33,6 +33,7 @@ final class S3Unexport extends Subcommand {
       } else {
         printLine("removed s3://" + entry.name() + "; its files remain in " + entry.directory());
       }
+      terminal().note("any user can now take this name and receive what clients still write to it");
       return ExitCode.DONE;
     }
   }

@@ -62,6 +62,11 @@ final class RemoteGateway implements Gateway {
     }
 
     @Override
+    public boolean isStale() {
+      return SuspendAwareClock.nanos() - certificate.renewAtNanos() >= 0;
+    }
+
+    @Override
     public String toString() {
       return "Login[" + proof.accessKeyId() + ']';
     }

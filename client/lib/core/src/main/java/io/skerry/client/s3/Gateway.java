@@ -60,6 +60,9 @@ public interface Gateway {
 
     /// Returns the Version 4 signing key for the proof's scope; empty for Version 2.
     byte[] signingKey();
+
+    /// Returns whether the key must be authenticated again, because it may be about to expire.
+    boolean isStale();
   }
 
   /// A directory or symbolic link in the root of [#NAMESPACE].

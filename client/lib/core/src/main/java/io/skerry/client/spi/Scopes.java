@@ -63,8 +63,9 @@ public final class Scopes {
         && names.stream().allMatch(it -> Name.validate(it).isEmpty());
   }
 
-  /// A credential ends with its directory, which must therefore outlast the S3 objects in it.
-  private static void keep(FileSystem files, String directory) throws SkerryException {
+  /// Keeps a directory from being deleted with its last S3 object, if the caller may change it. A
+  /// credential or an export would end with it.
+  public static void keep(FileSystem files, String directory) throws SkerryException {
     try {
       files.extension(Bucket.Source.class).at(directory).keepDirectory();
     } catch (SkerryException e) {

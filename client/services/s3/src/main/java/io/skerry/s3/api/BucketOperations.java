@@ -65,6 +65,14 @@ final class BucketOperations {
       return true;
     } catch (S3Exception e) {
       return false;
+    } catch (SkerryException e) {
+      // Any user can create a link that fails, but an outage must not look like a missing bucket.
+      if (e.errorCode().retryable()
+          || e.errorCode() == ErrorCode.UNAVAILABLE
+          || e.errorCode() == ErrorCode.UNAUTHENTICATED) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -81,6 +89,7 @@ final class BucketOperations {
             SYMBOLIC_LINK_LOOP,
             INVALID_ARGUMENT,
             NAME_TOO_LONG,
+            CROSS_NAMESPACE,
             STALE ->
             Failures.noSuchBucket();
         case PERMISSION_DENIED, NOT_PERMITTED -> Failures.of(e);

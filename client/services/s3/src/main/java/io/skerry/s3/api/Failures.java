@@ -19,7 +19,7 @@ public final class Failures {
   static S3Exception of(SkerryException e) {
     String reason = e.reason();
     return switch (e.errorCode()) {
-      case STALE -> noSuchBucket();
+      case STALE, CROSS_NAMESPACE -> noSuchBucket();
       case NOT_FOUND -> noSuchKey("");
       case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, FENCED, ROLE_REFUSED ->
           S3Error.ACCESS_DENIED.because(reason);

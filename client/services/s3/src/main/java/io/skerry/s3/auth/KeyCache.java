@@ -73,7 +73,7 @@ public final class KeyCache implements AutoCloseable {
     Proof proof = signature.proof();
     Scope scope = new Scope(proof.accessKeyId(), proof.scope());
     Login cached = logins.getIfPresent(scope);
-    if (cached != null) {
+    if (cached != null && !cached.isStale()) {
       signature.verify(cached.signingKey());
       return new Caller(signature, cached, retain(proof.accessKeyId(), cached));
     }
