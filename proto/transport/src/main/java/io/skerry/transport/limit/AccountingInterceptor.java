@@ -1,5 +1,6 @@
 package io.skerry.transport.limit;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
@@ -39,12 +40,28 @@ final class AccountingInterceptor extends ServerStreamTracer.Factory implements 
     }
     try {
       return new AccountingListener<>(
-          next.startCall(call, headers),
+          next.startCall(new AccountingCall<>(call, account), headers),
           account,
           call.getMethodDescriptor().getType().clientSendsOneMessage());
     } catch (RuntimeException e) {
       account.onFinished();
       throw e;
+    }
+  }
+
+  /// Stops streaming responses once the connection has been evicted. It closes only on its event
+  /// loop, and while that is busy each of its calls could otherwise fill its send buffer.
+  private static final class AccountingCall<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final CallAccount account;
+
+    AccountingCall(ServerCall<A, B> call, CallAccount account) {
+      super(call);
+      this.account = account;
+    }
+
+    @Override
+    public boolean isReady() {
+      return !account.isEvicted() && super.isReady();
     }
   }
 
