@@ -74,6 +74,9 @@ class P5DeviceTest {
     }
     desktop.succeed("rm", "/demo/traveler/file");
     assertFalse(desktop.succeed("device", "list", "--json").contains(deviceId(lost)));
+    String own = desktop.succeed("device", "list").lines().toList().getLast().split(" ", -1)[0];
+    assertFails(desktop, "confirm with --yes", "device", "revoke", own);
+    desktop.succeed("device", "revoke", "--yes", own);
   }
 
   @Test

@@ -28,6 +28,7 @@ public abstract class CredentialRevoke extends AdminCommand {
 
   @Override
   protected final void run(ClusterAdmin cluster) throws IOException {
+    confirm(cluster, id);
     CredentialRevocation result = cluster.credentials().revoke(kind, id);
     if (json) {
       terminal().json(result);
@@ -46,6 +47,9 @@ public abstract class CredentialRevoke extends AdminCommand {
       terminal().note(describe(device) + " joined by its invitation and remains valid");
     }
   }
+
+  /// Throws unless the revocation may go ahead.
+  protected void confirm(ClusterAdmin cluster, String credential) throws IOException {}
 
   private static String describe(CredentialStatus it) {
     String note = it.note().isEmpty() ? "" : " (" + it.note() + ')';

@@ -1,7 +1,12 @@
 package io.skerry.cli.admin.credential;
 
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
+import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Revokes a device.
 @Command(
@@ -12,7 +17,28 @@ import picocli.CommandLine.Command;
             + " it. Other devices keep working.",
     footer = {"  skerry device revoke 9b1c44e07a3d52f8"})
 public final class DeviceRevoke extends CredentialRevoke {
+  private static final String CONSEQUENCE =
+      "This is the device in use, which will lose access with all its keys and tokens";
+
+  @Option(names = "--yes", description = "Do not ask before revoking the device in use.")
+  private boolean yes;
+
   public DeviceRevoke() {
     super(CredentialKind.DEVICE);
+  }
+
+  /// An administrator is not asked, because the server refuses.
+  @Override
+  protected void confirm(ClusterAdmin cluster, String credential) throws IOException {
+    if (yes
+        || cluster.credentials().list(CredentialKind.DEVICE, "").stream()
+            .noneMatch(
+                it -> it.current() && it.id().equals(credential) && it.role() != Role.ADMIN)) {
+      return;
+    }
+    if (!terminal().isInteractive()) {
+      throw CommandException.of(CONSEQUENCE + "; confirm with --yes");
+    }
+    terminal().confirm(CONSEQUENCE + ".");
   }
 }
