@@ -112,7 +112,8 @@ class ConsoleCommandTest {
     assertRefused("requires TLS", "--listen", "0.0.0.0:9480");
     assertRefused("used together", "--tls-cert", certificate);
     assertRefused("not a PEM certificate", "--tls-cert", key, "--tls-key", key);
-    assertRefused("PKCS #8", "--tls-cert", certificate, "--tls-key", certificate);
+    assertRefused(
+        "not an unencrypted PEM key", "--tls-cert", certificate, "--tls-key", certificate);
     assertRefused("not the RSA or EC key of", "--tls-cert", certificate, "--tls-key", otherKey);
     assertRefused("directory is missing", "--link-file", "no/link");
     Path notes = Files.writeString(home.resolve("notes"), "keep");
