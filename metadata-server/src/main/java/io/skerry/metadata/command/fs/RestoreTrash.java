@@ -77,9 +77,6 @@ public record RestoreTrash(
       origin = origin.get().parent();
     }
     if (origin.isPresent()) {
-      if (target.isPresent()) {
-        BucketOwnership.requireMayMove(state, caller, row.parent(), directory);
-      }
       tree.requireNoHardLinks(inode, origin.get().directory().id(), directory);
     }
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
@@ -104,7 +101,9 @@ public record RestoreTrash(
       if (target.get().namespace() != namespace) {
         throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
       }
-      return walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
+      PathWalk.Slot slot = walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
+      BucketOwnership.requireMayMove(state, caller, row.parent(), slot.directory());
+      return slot;
     }
     Optional<TrashPermissions.Ancestry> origin =
         permissions.ancestryOf(row).filter(TrashPermissions.Ancestry::isRestorable);
