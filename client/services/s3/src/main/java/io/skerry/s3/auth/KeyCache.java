@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -193,7 +194,11 @@ public final class KeyCache implements AutoCloseable {
 
     void release() {
       if (references.decrementAndGet() == 0) {
-        skerry.close();
+        try {
+          skerry.close();
+        } catch (RejectedExecutionException e) {
+          // The gateway's client, whose threads this one shares, has closed. The sessions expire.
+        }
       }
     }
   }
