@@ -53,6 +53,17 @@ def write_file(admin):
     admin.shell("skerry namespace create team; cat >/tmp/f; skerry put /tmp/f /team/f", stdin=CONTENT)
 
 
+def write_object(admin, address):
+    """Stores an object through the gateway at an IP address, reads it as a file, and returns the registered URL."""
+    key = json.loads(admin.shell("skerry s3 key create --json"))
+    for path, body in ("bucket", ""), ("bucket/object", CONTENT):
+        run("curl", "-fsSk", "--noproxy", "*", "-X", "PUT", "--data-binary", "@-", "-H", "content-type: text/plain",
+            "--aws-sigv4", "aws:amz:us-east-1:s3", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+            "-u", f"{key['accessKeyId']}:{key['secretAccessKey']}", f"https://{address}:9430/{path}", stdin=body)
+    require(admin.shell("skerry cat /s3/bucket/object") == CONTENT, "the object differs from the file")
+    return key["endpoint"]
+
+
 def verify(admin, *members):
     """Waits for a healthy cluster in which the members are up, and reads the file."""
     def healthy():
@@ -152,10 +163,11 @@ class HelmScenario:
         run("kubectl", "create", "secret", "tls", "s3", f"--cert={certificate}", f"--key={key}")
         self.helm({"s3.replicas": 1, "s3.tlsSecret": "s3"})
         self.await_ready()
-        require("https://fs-s3." in self.admin.shell("skerry s3 key create"), "the gateway has not registered")
+        gateway = next(pod for name, pod in self.kubelet.pods.items() if "s3" in name)
+        require("https://fs-s3." in write_object(self.admin, gateway.ip), "the gateway has not registered")
         self.helm({"s3.replicas": 0})
         wait_for("the gateway to stop", lambda: not any("s3" in name for name in self.kubelet.pods))
-        print("helm: an S3 gateway enrolled and became ready")
+        print("helm: an S3 gateway enrolled and stored an object")
 
     def scale_up(self):
         self.admin.shell("skerry key rotate --ca")
@@ -239,7 +251,8 @@ class ComposeScenario:
     def run(self):
         containers = self.up()
         write_file(containers["admin"])
-        print("compose: the cluster initialized itself and stored a file")
+        write_object(containers["admin"], containers["s3"].ip)
+        print("compose: the cluster initialized itself and stored a file and an object")
         for container in containers.values():
             container.stop(0)
         self.services["storage-3"] = json.loads(

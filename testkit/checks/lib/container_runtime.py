@@ -304,4 +304,5 @@ class Kubelet(threading.Thread):
         self.machine.publish({
             f"{address['hostname']}.{service['metadata']['name']}.files.svc.cluster.local": address["ip"]
             for service in self.api.call("endpoints")["items"]
-            for subset in service.get("subsets", []) for address in subset.get("addresses", [])})
+            for subset in service.get("subsets", []) for address in subset.get("addresses", [])
+            if "hostname" in address})
