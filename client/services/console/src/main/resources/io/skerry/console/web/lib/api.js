@@ -51,8 +51,8 @@ export const upload = (path, params, file, { signal, onProgress } = {}) =>
   request('POST', withQuery(path, params), { body: file, signal, onProgress });
 
 /** Obtains a single-use URL and passes it to the browser's download manager. */
-export async function download(path, params) {
-  const { url } = await post(withQuery(path, params));
+export async function download(path, params, body) {
+  const { url } = await post(withQuery(path, params), body);
   Object.assign(document.createElement('a'), { href: url, download: '' }).click();
 }
 
