@@ -95,6 +95,7 @@
 
     <version.accp>2.5.0</version.accp>
     <version.archunit>1.5.0</version.archunit>
+    <version.asm>9.7.1</version.asm>
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
@@ -124,10 +125,14 @@
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
     <version.junit>6.1.3</version.junit>
+    <version.kotlin>2.2.21</version.kotlin>
     <version.logback>1.6.6</version.logback>
     <version.lucene>10.6.0</version.lucene>
     <version.micrometer>1.17.2</version.micrometer>
+    <version.mock-oauth2>6.0.2</version.mock-oauth2>
     <version.netty>4.2.17.Final</version.netty>
+    <version.nimbus-jose>10.10</version.nimbus-jose>
+    <version.nimbus-oidc>11.39</version.nimbus-oidc>
     <version.nullaway>0.14.3</version.nullaway>
     <version.parquet>1.16.0</version.parquet>
     <version.picocli>4.7.7</version.picocli>
@@ -416,6 +421,16 @@
         <version>${version.bouncycastle}</version>
       </dependency>
       <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${version.nimbus-oidc}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${version.nimbus-jose}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${version.jspecify}</version>
@@ -571,8 +586,39 @@
         <artifactId>awaitility</artifactId>
         <version>${version.awaitility}</version>
       </dependency>
+      <dependency>
+        <groupId>no.nav.security</groupId>
+        <artifactId>mock-oauth2-server</artifactId>
+        <version>${version.mock-oauth2}</version>
+        <exclusions>
+          <!-- Tests use its Netty server, which needs none of these. -->
+          <exclusion>
+            <groupId>junit</groupId>
+            <artifactId>junit</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
 
       <!-- Transitive dependencies, pinned to resolve version conflicts. -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-reflect</artifactId>
+        <version>${version.kotlin}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${version.kotlin}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${version.asm}</version>
+      </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>

@@ -109,6 +109,11 @@
       <artifactId>axe-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>no.nav.security</groupId>
+      <artifactId>mock-oauth2-server</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only orders the build: some tests run the assembled distribution. -->
     <dependency>
       <groupId>io.skerry</groupId>
