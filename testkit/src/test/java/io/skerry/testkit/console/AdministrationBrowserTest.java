@@ -128,25 +128,23 @@ class AdministrationBrowserTest {
   }
 
   @Test
-  void serverRefusesOrdinaryUserWhoUsesOnlyTheKeyboard(LocalCluster cluster) throws IOException {
-    try (TestConsole alice = new TestConsole(cluster, "alice")) {
-      String refusal =
-          assertThrows(
-                  SkerryException.class,
-                  () -> alice.skerry().cluster().createNamespace(TestNamespaces.plain("forbidden")))
-              .getMessage();
-      browser.signIn(alice);
-      browser.find("nav a[href='#/namespaces']").sendKeys(Keys.ENTER);
-      browser.awaitText("New namespace");
-      browser.press(Keys.TAB, Keys.ENTER);
-      browser.find("[name=name]:focus");
-      browser.press("forbidden", Keys.ENTER);
-      browser.awaitText(String.valueOf(refusal));
-      browser.screenshot("refused");
-      browser.press(Keys.ESCAPE);
-      assertEquals("New namespace", browser.find("main :focus").getText());
-      assertEquals(Optional.empty(), namespace("forbidden"));
-    }
+  void dialogWorksWithOnlyTheKeyboardAndShowsRefusal() throws IOException {
+    String refusal =
+        assertThrows(
+                SkerryException.class, () -> admin.createNamespace(TestNamespaces.plain("demo")))
+            .getMessage();
+    browser.signIn(console);
+
+    browser.find("nav a[href='#/namespaces']").sendKeys(Keys.ENTER);
+    browser.awaitText("New namespace");
+    browser.press(Keys.TAB, Keys.ENTER);
+    browser.find("[name=name]:focus");
+    browser.press("demo", Keys.ENTER);
+
+    browser.awaitText(String.valueOf(refusal));
+    browser.screenshot("refused");
+    browser.press(Keys.ESCAPE);
+    assertEquals("New namespace", browser.find("main :focus").getText());
   }
 
   @Test

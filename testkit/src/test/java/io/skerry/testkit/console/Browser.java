@@ -78,7 +78,7 @@ final class Browser implements AutoCloseable {
     return driver;
   }
 
-  /// Opens a new login link, which leads to the Overview page.
+  /// Opens a new login link, which leads to the first page of the role.
   void signIn(TestConsole console) {
     resize(1360, 860);
     driver.get(console.console().newLoginUrl().toString());

@@ -76,12 +76,7 @@ class ClusterBrowserTest {
 
   private void ordinaryUserIsRefused(LocalCluster cluster) throws IOException {
     try (TestConsole console = new TestConsole(cluster, "alice")) {
-      browser.signIn(console);
-      browser.awaitText("visible to administrators and operators");
-      browser.find("[data-node=s1]").click();
-      browser.click("Drain s1");
-      browser.click("Drain");
-      browser.awaitText("user/alice is not an administrator");
+      console.post("/api/nodes/drain", Map.of("name", "s1")).expect(403);
       console.post("/api/nodes/add", newNode("storage", "s8")).expect(403);
     }
   }

@@ -47,7 +47,7 @@ class ShellBrowserTest {
 
   @Test
   void pageRecoversWithoutReload(LocalCluster cluster, Browser browser) throws IOException {
-    try (TestConsole console = new TestConsole(cluster, "bob")) {
+    try (TestConsole console = new TestConsole(cluster, "admin")) {
       browser.signIn(console);
       browser.driver().executeCdpCommand("Network.enable", Map.of());
       try {
@@ -59,10 +59,7 @@ class ShellBrowserTest {
       } finally {
         browser.driver().executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of()));
       }
-      browser.awaitRow("bob", "You");
-      browser.open("sync");
-      browser.awaitNoText("Loading");
-      browser.screenshot("sync-user");
+      browser.awaitRow("admin", "You");
     }
   }
 

@@ -8,6 +8,7 @@ import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The settings and state of a namespace.
 ///
@@ -47,5 +48,13 @@ public record NamespaceStatus(
   /// Returns the value of a setting, as in `get(NamespaceSetting.REPLICAS)`.
   public <T> T get(NamespaceSetting<T> setting) {
     return settings.get(setting);
+  }
+
+  /// Returns whether a user is the permanent owner, or has the owner role directly or by a group.
+  public boolean isOwnedBy(UserAccount user) {
+    Stream<String> groups = Stream.concat(Stream.of(user.group()), user.groups().stream());
+    return owner.equals(user.name())
+        || Stream.concat(Stream.of("user:" + user.name()), groups.map(it -> "group:" + it))
+            .anyMatch(grantee -> roles.get(grantee) == NamespaceRole.OWNER);
   }
 }

@@ -11,6 +11,7 @@ import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.client.admin.NamespaceContents;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -59,6 +60,7 @@ public final class NamespaceRoutes {
   /// Adds the endpoints.
   public void register(Routes routes) {
     routes.get("/api/namespaces", _ -> list());
+    routes.get("/api/namespaces/owned", _ -> owned());
     routes.get("/api/namespaces/settings", _ -> settings());
     routes.get("/api/namespaces/usage", _ -> usage());
     routes.get("/api/namespaces/contents", call -> cluster.inspectNamespace(call.query("name")));
@@ -75,6 +77,11 @@ public final class NamespaceRoutes {
     return cluster.namespaces().stream()
         .sorted(Comparator.comparing(NamespaceStatus::name))
         .toList();
+  }
+
+  private List<NamespaceStatus> owned() throws IOException {
+    UserAccount user = cluster.whoAmI();
+    return list().stream().filter(it -> it.isOwnedBy(user)).toList();
   }
 
   private static List<Setting> settings() {

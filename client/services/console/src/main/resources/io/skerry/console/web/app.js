@@ -2,6 +2,8 @@ import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { session, signIn, signOut } from './lib/api.js';
 import { html } from './lib/html.js';
+import { useQuery } from './lib/query.js';
+import { isOperator, ROLE_TITLES, seesCluster } from './lib/roles.js';
 import { href, route } from './lib/router.js';
 import { theme, toggleTheme } from './lib/theme.js';
 import { FilesPage } from './pages/files.js';
@@ -15,19 +17,39 @@ import { Button, ErrorState, Notice, PageHeader } from './ui/components.js';
 import { closeDialogs, Overlays } from './ui/dialogs.js';
 import { Icon } from './ui/icons.js';
 
+const seesFiles = () => !isOperator();
+
+// `allowed` restricts a page to some roles. A page has no link if it has no icon, or if the caller is an ordinary user
+// and the list at `own` is empty.
 const PAGES = [
-  { id: 'overview', title: 'Overview', icon: 'overview', view: OverviewPage },
-  { id: 'nodes', title: 'Nodes', icon: 'server', view: NodesPage },
-  { id: 'files', title: 'Files', icon: 'folder', view: FilesPage },
-  { id: 'sync', title: 'Sync and mirrors', icon: 'sync', view: SyncPage },
-  { id: 'namespaces', title: 'Namespaces', icon: 'layers', view: NamespacesPage },
-  { id: 'users', title: 'Users and groups', icon: 'users', view: UsersPage },
+  { id: 'overview', title: 'Overview', icon: 'overview', view: OverviewPage, allowed: seesCluster },
+  { id: 'nodes', title: 'Nodes', icon: 'server', view: NodesPage, allowed: seesCluster },
+  { id: 'files', title: 'Files', icon: 'folder', view: FilesPage, allowed: seesFiles },
+  { id: 'sync', title: 'Sync and mirrors', userTitle: 'Sync', icon: 'sync', view: SyncPage, own: '/api/sync-jobs' },
+  { id: 'namespaces', title: 'Namespaces', icon: 'layers', view: NamespacesPage, own: '/api/namespaces/owned' },
+  { id: 'users', title: 'Users and groups', icon: 'users', view: UsersPage, allowed: seesCluster },
 ];
-const NOT_FOUND = {
-  title: 'Page not found',
-  view: () => html`<${PageHeader} title="Page not found" description="Choose a page from the navigation." />`,
-};
-const ROLES = { admin: 'Administrator', operator: 'Operator', user: 'User' };
+
+const message = (title, text) => ({ title, view: () => html`<${PageHeader} title=${title} description=${text} />` });
+const NOT_FOUND = message('Page not found', 'Choose a page from the navigation.');
+const NOT_ALLOWED = message('Not available', 'Your role does not include this page.');
+
+function visiblePages() {
+  const pages = PAGES.filter(({ allowed }) => allowed?.() ?? true);
+  return seesCluster() ? pages : pages.map((it) => ({ ...it, title: it.userTitle ?? it.title }));
+}
+
+function PageLink({ id, title, icon, own, current }) {
+  const optional = own && !seesCluster();
+  const items = useQuery(optional ? own : null).data;
+  const link = useRef();
+  useLayoutEffect(() => {
+    // On a phone, the navigation scrolls sideways.
+    if (current) link.current.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }, [current]);
+  return (!optional || current || items?.length > 0) && html`
+    <a ref=${link} href=${href(id)} aria-current=${current ? 'page' : null}><${Icon} name=${icon} />${title}</a>`;
+}
 
 function Sidebar({ page, identity }) {
   const dark = theme.use() === 'dark';
@@ -35,13 +57,13 @@ function Sidebar({ page, identity }) {
     <header class="sidebar">
       <div class="brand" title="Cluster ${identity.cluster}"><img src="/logo.svg" alt="" />Skerry</div>
       <nav aria-label="Main">
-        ${PAGES.map(({ id, title, icon }) => html`
-          <a href=${href(id)} aria-current=${id === page ? 'page' : null}><${Icon} name=${icon} />${title}</a>`)}
+        ${visiblePages().filter((it) => it.icon).map((it) => html`
+          <${PageLink} key=${it.id} ...${it} current=${it.id === page} />`)}
       </nav>
       <div class="identity">
         <div>
           <strong>${identity.user}</strong>
-          <div class="muted small">${ROLES[identity.role] ?? identity.role}</div>
+          <div class="muted small">${ROLE_TITLES[identity.role] ?? identity.role}</div>
         </div>
         <${Button} kind="ghost" icon=${dark ? 'sun' : 'moon'} label="Use ${dark ? 'light' : 'dark'} theme"
           id="theme" onClick=${toggleTheme} />
@@ -56,10 +78,13 @@ function Page({ view, params }) {
 }
 
 function Shell({ identity, page, params }) {
-  const { title, view } = PAGES.find(({ id }) => id === page) ?? NOT_FOUND;
+  const isCurrent = ({ id }) => id === page;
+  const { title, view } = visiblePages().find(isCurrent) ?? (PAGES.some(isCurrent) ? NOT_ALLOWED : NOT_FOUND);
+  const goHome = page === 'overview' && !seesCluster();
   const main = useRef();
   const focusMain = () => main.current.focus({ preventScroll: true });
   useLayoutEffect(() => {
+    if (goHome) location.replace(href('files'));
     document.title = `${title} · Skerry`;
     scrollTo(0, 0);
     focusMain();
@@ -72,7 +97,9 @@ function Shell({ identity, page, params }) {
   return html`
     <div class="shell">
       <${Sidebar} page=${page} identity=${identity} />
-      <main ref=${main} class="stack" tabindex="-1"><${Page} key=${page} view=${view} params=${params} /></main>
+      <main ref=${main} class="stack" tabindex="-1">
+        ${!goHome && html`<${Page} key=${page} view=${view} params=${params} />`}
+      </main>
     </div>
     <${UploadPanel} />
     <${Overlays} />`;
@@ -98,7 +125,7 @@ function App() {
   }, [loggingIn]);
   if (!identity || loggingIn) return null;
   return identity.user
-    ? html`<${Shell} identity=${identity} page=${page} params=${params} />`
+    ? html`<${Shell} key="${identity.role}/${identity.user}" identity=${identity} page=${page} params=${params} />`
     : html`<${SignedOut} reason=${identity.reason} />`;
 }
 

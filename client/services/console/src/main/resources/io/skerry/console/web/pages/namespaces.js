@@ -2,6 +2,7 @@ import { session } from '../lib/api.js';
 import { bytes, count, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
+import { isAdmin, seesCluster } from '../lib/roles.js';
 import { href } from '../lib/router.js';
 import { changeAndReload } from '../ui/change.js';
 import { Async, Badge, Button, Card, Empty, Notice, PageHeader, Table } from '../ui/components.js';
@@ -48,12 +49,15 @@ function create(change) {
 }
 
 export function NamespacesPage({ params: { name } }) {
-  const list = useQuery('/api/namespaces', {}, { every: 15_000 });
+  const list = useQuery(seesCluster() ? '/api/namespaces' : '/api/namespaces/owned', {}, { every: 15_000 });
   const usage = useQuery('/api/namespaces/usage', {}, { every: 60_000 });
   const change = changeAndReload(list, usage);
   const rows = list.data?.map((it) => ({ ...it, usage: usage.data?.[it.id] }));
   const selected = rows?.find((it) => it.name === name);
-  const empty = html`<${Empty} icon="layers" title="No namespaces">Create one to start storing files.<//>`;
+  const empty = html`
+    <${Empty} icon="layers" title=${seesCluster() ? 'No namespaces' : 'You own no namespaces'}>
+      ${isAdmin() && 'Create one to start storing files.'}
+    <//>`;
   return html`
     ${rows && usage.error && html`<${Notice} tone="warn" title="Usage is unavailable">${usage.error.message}<//>`}
     ${selected ? html`
@@ -61,12 +65,13 @@ export function NamespacesPage({ params: { name } }) {
         ${() => html`<${NamespaceDetail} key=${selected.id} namespace=${selected} change=${change} />`}
       <//>` : html`
       <${PageHeader} title="Namespaces" description="Top-level directories with their own settings, quotas and grants.">
-        <${Button} kind="primary" icon="plus" onClick=${() => create(change)}>New namespace<//>
+        ${isAdmin() && html`<${Button} kind="primary" icon="plus" onClick=${() => create(change)}>New namespace<//>`}
       <//>
-      ${rows && name && html`<${Notice} tone="warn">The namespace /${name} does not exist.<//>`}
+      ${rows && name && html`
+        <${Notice} tone="warn">${seesCluster() ? 'There is' : 'You own'} no namespace /${name}.<//>`}
       <${Card} flush>
         <${Async} query=${list}>
-          ${() => html`<${Table} label="Namespaces" columns=${COLUMNS} rows=${rows} empty=${empty} />`}
+          ${() => html`<${Table} stacked label="Namespaces" columns=${COLUMNS} rows=${rows} empty=${empty} />`}
         <//>
       <//>`}`;
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { capitalize, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
+import { isAdmin } from '../lib/roles.js';
 import { href, navigate } from '../lib/router.js';
 import { Async, Button, Card, Empty, PageHeader, Table, Tabs } from '../ui/components.js';
 import { Activities, Movements, NoMovement } from './cluster/health.js';
@@ -40,7 +41,7 @@ function NodeList({ cluster, onChange }) {
     { title: 'Site / rack', cell: location },
     { title: 'Address', cell: (node) => html`<code>${node.address}</code>` },
     { title: 'Used', cell: (node) => html`<${Usage} space=${node} name=${node.name} />` },
-    {
+    isAdmin() && {
       title: 'Actions',
       kind: 'actions',
       cell: (node) => html`<${NodeActions} small node=${node} cluster=${cluster} onChange=${onChange} />`,
@@ -51,7 +52,7 @@ function NodeList({ cluster, onChange }) {
       onInput=${(event) => setFilter(event.target.value)} />`;
   return html`
     <${Card} flush title=${plural(rows.length, 'node')} actions=${search}>
-      <${Table} label="Nodes" columns=${columns} rows=${rows}
+      <${Table} stacked label="Nodes" columns=${columns} rows=${rows}
         empty=${html`<${Empty} icon="server" title="No node matches the filter" />`} />
     <//>`;
 }
@@ -64,7 +65,7 @@ function OneNode({ name, query }) {
   }
   return html`
     <${PageHeader} title=${html`<a href=${href('nodes')}>Nodes</a> / ${name}`}>
-      ${node && html`<${NodeActions} node=${node} cluster=${query.data} onChange=${onChange} />`}
+      ${node && isAdmin() && html`<${NodeActions} node=${node} cluster=${query.data} onChange=${onChange} />`}
     <//>
     <${WithCluster} query=${query}>
       ${(cluster) => node
@@ -79,9 +80,9 @@ export function NodesPage({ params }) {
   const work = params.tab === 'work';
   return html`
     <${PageHeader} title="Nodes" description="Storage nodes, metadata servers and workers.">
-      <${Button} kind="primary" icon="plus" disabled=${!query.data?.health} onClick=${() => addNode(query.data.nodes)}>
-        Add node
-      <//>
+      ${isAdmin() && html`
+        <${Button} kind="primary" icon="plus" disabled=${!query.data?.health}
+          onClick=${() => addNode(query.data.nodes)}>Add node<//>`}
     <//>
     <${Tabs} label="Sections" tabs=${TABS} current=${work ? 'work' : 'nodes'} />
     <${WithCluster} query=${query}>

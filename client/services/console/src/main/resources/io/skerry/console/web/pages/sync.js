@@ -1,6 +1,7 @@
 import { bytes, capitalize, count, duration, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
+import { isAdmin, isOperator, seesCluster } from '../lib/roles.js';
 import { href } from '../lib/router.js';
 import { changeAndReload } from '../ui/change.js';
 import { Async, Badge, Button, Card, Empty, PageHeader, Table, Time } from '../ui/components.js';
@@ -72,7 +73,11 @@ const mirrorColumns = (change) => [
   { title: 'Lag', kind: 'number', cell: ({ report }) => (report.lagMillis ? duration(report.lagMillis) : none()) },
   { title: 'Backlog', kind: 'number', cell: ({ report }) => backlog(report.backlogFiles, report.backlogBytes) },
   { title: 'Conflicts', kind: 'number', cell: ({ report }) => problems(report.conflicts, 'warn') },
-  { title: 'Actions', kind: 'actions', cell: ({ link }) => html`<${PauseButton} link=${link} change=${change} />` },
+  isAdmin() && {
+    title: 'Actions',
+    kind: 'actions',
+    cell: ({ link }) => html`<${PauseButton} link=${link} change=${change} />`,
+  },
 ];
 
 function Mirrors() {
@@ -84,7 +89,7 @@ function Mirrors() {
   return html`
     <${Card} flush title="Mirrors" description="Namespaces that are replicated between clusters.">
       <${Async} query=${query}>${(mirrors) => html`
-        <${Table} label="Mirrors" columns=${mirrorColumns(changeAndReload(query))} empty=${empty}
+        <${Table} stacked label="Mirrors" columns=${mirrorColumns(changeAndReload(query))} empty=${empty}
           rows=${mirrors.map((it) => ({ link: { ...it, ...it.config }, state: it.state, report: it.status.report }))}
           rowKey=${({ link }) => `${link.namespace}/${link.id}`} />`}
       <//>
@@ -100,7 +105,7 @@ const forget = ({ user, id, name }, change) => confirm({
 
 const jobColumns = (change) => [
   { title: 'Job', cell: (job) => html`<strong>${job.name}</strong>${note(`${job.user} on ${job.device}`)}` },
-  { title: 'Path', cell: ({ path }) => html`<a href=${href('files', { path })}>${path}</a>` },
+  { title: 'Path', cell: ({ path }) => (isOperator() ? path : html`<a href=${href('files', { path })}>${path}</a>`) },
   { title: 'State', cell: (job) => [stateBadge(job.overdue ? 'overdue' : job.state), note(job.message)] },
   {
     title: 'Last success',
@@ -109,7 +114,7 @@ const jobColumns = (change) => [
   { title: 'Pending', kind: 'number', cell: (job) => backlog(job.pendingFiles, job.pendingBytes) },
   { title: 'Errors', kind: 'number', cell: (job) => problems(job.errors, 'danger') },
   { title: 'Conflicts', kind: 'number', cell: (job) => problems(job.conflicts, 'warn') },
-  {
+  !isOperator() && {
     title: 'Actions',
     kind: 'actions',
     cell: (job) => html`
@@ -124,15 +129,16 @@ function Jobs() {
       <p>Jobs created with <code>skerry sync add</code> report their status here.</p>
     <//>`;
   return html`
-    <${Card} flush title="Sync jobs" description="Folders on users' machines, as of their last report.">
+    <${Card} flush title="Sync jobs" description="Synchronized folders, as of their last report.">
       <${Async} query=${query}>${(jobs) => html`
-        <${Table} label="Sync jobs" columns=${jobColumns(changeAndReload(query))} empty=${empty}
+        <${Table} stacked label="Sync jobs" columns=${jobColumns(changeAndReload(query))} empty=${empty}
           rows=${jobs.map((job) => ({ ...job, ...job.status }))} rowKey=${(job) => `${job.user}/${job.id}`} />`}
       <//>
     <//>`;
 }
 
 export const SyncPage = () => html`
-  <${PageHeader} title="Sync and mirrors" description="Replication to other clusters and local folders." />
-  <${Mirrors} />
+  ${seesCluster() ? html`
+    <${PageHeader} title="Sync and mirrors" description="Replication to other clusters and local folders." />
+    <${Mirrors} />` : html`<${PageHeader} title="Sync jobs" description="Folders on your devices." />`}
   <${Jobs} />`;

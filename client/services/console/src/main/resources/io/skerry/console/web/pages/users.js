@@ -3,6 +3,7 @@ import { post, session } from '../lib/api.js';
 import { plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
+import { isAdmin } from '../lib/roles.js';
 import { href } from '../lib/router.js';
 import { changeAndReload } from '../ui/change.js';
 import {
@@ -107,7 +108,7 @@ const userColumns = (change) => [
   { title: 'User ID', cell: (user) => user.uid },
   { title: 'Groups', cell: (user) => badges([...new Set([user.group, ...user.groups])]) },
   { title: 'Last revoked', cell: (user) => html`<${Time} value=${user.revokedAt} />` },
-  {
+  isAdmin() && {
     title: 'Actions',
     kind: 'actions',
     cell: (user) => html`
@@ -123,7 +124,7 @@ const groupColumns = (change) => [
   { title: 'Name', cell: (group) => html`<strong>${group.name}</strong>` },
   { title: 'Group ID', cell: (group) => group.gid },
   { title: 'Members', cell: (group) => badges(group.members) },
-  {
+  isAdmin() && {
     title: 'Actions',
     kind: 'actions',
     cell: (group) => html`

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { dateTime, relativeTime } from '../lib/format.js';
 import { html } from '../lib/html.js';
+import { seesCluster } from '../lib/roles.js';
 import { Icon } from './icons.js';
 
 const TONE_ICONS = { ok: 'ok', warn: 'alert', danger: 'alert' };
@@ -67,12 +68,16 @@ export function Meter({ value, max, label, tone }) {
     </div>`;
 }
 
-/** A column is `{ title, cell(row), kind }`, where the optional `kind` is 'number' or 'actions'. */
-export function Table({ label, columns, rows, rowKey = (row) => row.name, empty }) {
+/**
+ * A column is `{ title, cell(row), kind }`, where the optional `kind` is 'number' or 'actions'; one that is false is
+ * omitted. With `stacked`, a phone shows each row as a list of titles and values.
+ */
+export function Table({ label, columns: all, rows, rowKey = (row) => row.name, empty, stacked }) {
+  const columns = all.filter(Boolean);
   if (rows.length === 0 && empty) return empty;
   return html`
     <div class="table-scroll" role="group" aria-label=${label} tabindex="0">
-      <table class="table" aria-label=${label}>
+      <table class="table ${stacked ? 'stacked' : ''}" aria-label=${label}>
         <thead>
           <tr>
             ${columns.map(({ title, kind }) => html`
@@ -81,7 +86,10 @@ export function Table({ label, columns, rows, rowKey = (row) => row.name, empty 
         </thead>
         <tbody>
           ${rows.map((row) => html`
-            <tr key=${rowKey(row)}>${columns.map(({ cell, kind }) => html`<td class=${kind}>${cell(row)}</td>`)}</tr>`)}
+            <tr key=${rowKey(row)}>
+              ${columns.map(({ title, cell, kind }) => html`
+                <td class=${kind} data-title=${stacked ? title : null}>${cell(row)}</td>`)}
+            </tr>`)}
         </tbody>
       </table>
     </div>`;
@@ -138,7 +146,8 @@ export const ErrorState = ({ error, retry }) => html`
   <div role="alert">
     <${Empty} icon=${error.status === 403 ? 'lock' : 'alert'} title=${errorTitle(error)}>
       <p>${error.message}</p>
-      ${error.status === 503 && html`<p>Retrying automatically. See <a href="#/overview">Overview</a> for advice.</p>`}
+      ${error.status === 503 && html`
+        <p>Retrying automatically. ${seesCluster() && html`See <a href="#/overview">Overview</a> for advice.`}</p>`}
       ${retry && error.status !== 403 && html`<div><${Button} onClick=${retry}>Try again<//></div>`}
     <//>
   </div>`;

@@ -2,8 +2,8 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { html } from '../../lib/html.js';
 import { theme } from '../../lib/theme.js';
-import { Async, Notice } from '../../ui/components.js';
-import { byteRate, callRate, latency, meanLatency, seesTelemetry, useTraffic } from './model.js';
+import { Async } from '../../ui/components.js';
+import { byteRate, callRate, latency, meanLatency, useTraffic } from './model.js';
 
 const HEIGHT = 150;
 const MIN_WINDOW_SECONDS = 60;
@@ -124,12 +124,6 @@ function Chart({ chart, traffic }) {
 
 export function TrafficCharts() {
   const query = useTraffic();
-  if (!seesTelemetry()) {
-    return html`
-      <${Notice} tone="neutral">
-        Traffic and disks are visible to administrators and operators: <code>skerry --as admin console</code>
-      <//>`;
-  }
   return html`
     <${Async} query=${query}>
       ${(traffic) => html`

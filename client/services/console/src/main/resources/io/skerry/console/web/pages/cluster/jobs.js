@@ -2,6 +2,7 @@ import { post } from '../../lib/api.js';
 import { capitalize, duration } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
+import { isAdmin } from '../../lib/roles.js';
 import { Async, Badge, Button, Card, Table } from '../../ui/components.js';
 import { FormDialog, openDialog, toastError } from '../../ui/dialogs.js';
 import { DurationField } from './node-actions.js';
@@ -34,12 +35,16 @@ export function Jobs() {
     { title: 'Job', cell: (job) => html`<strong>${job.name}</strong>` },
     { title: 'Purpose', cell: (job) => capitalize(job.description) },
     { title: 'State', cell: state },
-    { title: 'Actions', kind: 'actions', cell: (job) => html`<${JobAction} job=${job} onChange=${query.reload} />` },
+    isAdmin() && {
+      title: 'Actions',
+      kind: 'actions',
+      cell: (job) => html`<${JobAction} job=${job} onChange=${query.reload} />`,
+    },
   ];
   return html`
     <${Card} flush title="Background jobs">
       <${Async} query=${query}>
-        ${(jobs) => html`<${Table} label="Background jobs" columns=${columns} rows=${jobs} />`}
+        ${(jobs) => html`<${Table} stacked label="Background jobs" columns=${columns} rows=${jobs} />`}
       <//>
     <//>`;
 }

@@ -1,5 +1,4 @@
 // Queries and derived values that the Overview and Nodes pages share.
-import { session } from '../../lib/api.js';
 import { bytes, capitalize, count } from '../../lib/format.js';
 import { useQuery } from '../../lib/query.js';
 
@@ -13,10 +12,7 @@ export const ROLES = {
 
 export const useCluster = () => useQuery('/api/overview', {}, { every: POLL_MILLIS });
 
-/** The servers omit traffic and disks from their responses to other roles. */
-export const seesTelemetry = () => ['admin', 'operator'].includes(session.get().role);
-
-export const useTraffic = () => useQuery(seesTelemetry() ? '/api/traffic' : null, {}, { every: POLL_MILLIS });
+export const useTraffic = () => useQuery('/api/traffic', {}, { every: POLL_MILLIS });
 
 const { compare } = new Intl.Collator('en', { numeric: true });
 

@@ -3,7 +3,7 @@ import { html } from '../../lib/html.js';
 import { Badge, Card, Empty, Meter, Properties, Table } from '../../ui/components.js';
 import { Movements, Problems } from './health.js';
 import {
-  byteRate, callRate, disksOf, latency, leadership, meanLatency, ROLES, seesTelemetry, stateOf, used, useTraffic,
+  byteRate, callRate, disksOf, latency, leadership, meanLatency, ROLES, stateOf, used, useTraffic,
 } from './model.js';
 
 export function NodeState({ node, cluster }) {
@@ -22,10 +22,7 @@ export const Usage = ({ space, name }) => space.capacityBytes > 0 && html`
     <${Meter} label="Space used on ${name}" value=${used(space)} max=${space.capacityBytes} />
   </div>`;
 
-const NoTelemetry = () =>
-  seesTelemetry()
-    ? html`<${Empty} icon="clock" title="No recent report from this node" />`
-    : html`<${Empty} icon="lock" title="Visible to administrators and operators" />`;
+const NoTelemetry = () => html`<${Empty} icon="clock" title="No recent report from this node" />`;
 
 function Traffic({ node }) {
   const rates = useTraffic().data?.nodes[node.name];
@@ -79,11 +76,12 @@ export function NodeDetails({ node, cluster }) {
     </div>
     ${node.role === 'storage' && html`
       <${Card} flush title="Disks">
-        <${Table} label="Disks" columns=${DISK_COLUMNS} rows=${disksOf(node)} rowKey=${(disk) => disk.path}
+        <${Table} stacked label="Disks" columns=${DISK_COLUMNS} rows=${disksOf(node)} rowKey=${(disk) => disk.path}
           empty=${html`<${NoTelemetry} />`} />
       <//>`}
     ${node.role === 'metadata' && html`
       <${Card} flush title="Metadata groups">
-        <${Table} label="Metadata groups" columns=${GROUP_COLUMNS} rows=${cluster.groups} rowKey=${(it) => it.group} />
+        <${Table} stacked label="Metadata groups" columns=${GROUP_COLUMNS} rows=${cluster.groups}
+          rowKey=${(it) => it.group} />
       <//>`}`;
 }

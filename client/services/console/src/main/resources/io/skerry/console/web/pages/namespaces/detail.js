@@ -1,6 +1,7 @@
 import { get } from '../../lib/api.js';
 import { bytes, count, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
+import { isAdmin, isOperator } from '../../lib/roles.js';
 import { href, navigate } from '../../lib/router.js';
 import { Button, Notice, PageHeader, Stat } from '../../ui/components.js';
 import { confirm, Dialog, openDialog, toastError } from '../../ui/dialogs.js';
@@ -39,9 +40,11 @@ export function NamespaceDetail({ namespace, change }) {
   const { name, owner, group, settings, usage } = namespace;
   return html`
     <${PageHeader} title="/${name}" description="Namespace owned by ${owner}, group ${group}.">
-      <a class="button" href=${href('files', { path: `/${name}` })}><${Icon} name="folder" />Browse</a>
-      <${Button} icon="edit" onClick=${() => editQuota(namespace, change)}>Set quota<//>
-      <${Button} icon="trash" onClick=${() => deleteNamespace(name, change).catch(toastError)}>Delete<//>
+      ${!isOperator() && html`
+        <a class="button" href=${href('files', { path: `/${name}` })}><${Icon} name="folder" />Browse</a>`}
+      ${isAdmin() && html`
+        <${Button} icon="edit" onClick=${() => editQuota(namespace, change)}>Set quota<//>
+        <${Button} icon="trash" onClick=${() => deleteNamespace(name, change).catch(toastError)}>Delete<//>`}
     <//>
     <div class="grid">
       <${Stat} label="Data" value=${usage ? bytes(usage.contentBytes) : '–'}>
@@ -57,7 +60,7 @@ export function NamespaceDetail({ namespace, change }) {
     <div class="grid wide">
       <div class="stack">
         <${Grants} namespace=${namespace} change=${change} />
-        <${DirectoryQuotas} name=${name} />
+        ${isAdmin() && html`<${DirectoryQuotas} name=${name} />`}
       </div>
       <div class="stack"><${Settings} namespace=${namespace} change=${change} /></div>
     </div>`;

@@ -1,6 +1,7 @@
 import { capitalize } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
+import { isOperator } from '../../lib/roles.js';
 import { Async, Badge, Button, Card, Empty, Notice, Table } from '../../ui/components.js';
 import { confirm, Dialog, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 
@@ -55,7 +56,7 @@ export function Grants({ namespace: { name, roles }, change }) {
   const columns = [
     { title: 'Grantee', cell: title },
     { title: 'Role', cell: (grantee) => html`<${Badge}>${capitalize(roles[grantee])}<//>` },
-    {
+    !isOperator() && {
       title: 'Actions',
       kind: 'actions',
       cell: (grantee) => html`
@@ -65,7 +66,7 @@ export function Grants({ namespace: { name, roles }, change }) {
   ];
   return html`
     <${Card} flush title="Grants" description="The highest role applies. File permissions restrict it further."
-      actions=${html`<${Button} small icon="plus" onClick=${() => edit()}>Add grant<//>`}>
+      actions=${!isOperator() && html`<${Button} small icon="plus" onClick=${() => edit()}>Add grant<//>`}>
       <${Table} label="Grants" columns=${columns} rowKey=${String}
         rows=${Object.keys(roles).filter((grantee) => roles[grantee] !== 'none').sort()}
         empty=${html`<${Empty} icon="lock" title="No grants" />`} />

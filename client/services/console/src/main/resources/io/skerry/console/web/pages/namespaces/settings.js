@@ -2,6 +2,7 @@ import { post } from '../../lib/api.js';
 import { capitalize } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
+import { isAdmin } from '../../lib/roles.js';
 import { Async, Button, Card, Properties } from '../../ui/components.js';
 import { Confirmation, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 import { openQuotaDialog } from './quotas.js';
@@ -62,7 +63,7 @@ export function Settings({ namespace, change }) {
   ];
   return html`
     <${Card} title="Settings" description="Redundancy, retention and limits."
-      actions=${html`<${Button} small icon="edit" onClick=${edit}>Edit settings<//>`}>
+      actions=${isAdmin() && html`<${Button} small icon="edit" onClick=${edit}>Edit settings<//>`}>
       <${Properties} items=${items} />
     <//>`;
 }
