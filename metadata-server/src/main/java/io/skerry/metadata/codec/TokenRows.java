@@ -48,6 +48,7 @@ final class TokenRows {
         .setReadOnly(r.scope().readOnly())
         .setNamespace(r.scope().namespace())
         .setDirectory(r.scope().directory())
+        .setPath(r.scope().path())
         .setCreatedBy(r.createdBy())
         .build();
   }
@@ -62,7 +63,10 @@ final class TokenRows {
           case Credential.Device device ->
               CredentialRow.newBuilder()
                   .setEndpoint(device.endpoint())
+                  .setConsoleUrl(device.consoleUrl())
                   .setRegisteredAtMillis(device.registeredAtMillis());
+          case Credential.Session session ->
+              CredentialRow.newBuilder().setSecret(ByteString.fromHex(session.hash()));
           case Credential.S3Key key ->
               CredentialRow.newBuilder()
                   .setSecret(ByteString.copyFrom(key.secret().bytes()))
@@ -97,7 +101,8 @@ final class TokenRows {
   }
 
   static CredentialTerms terms(CredentialTermsRow r) {
-    TokenScope scope = new TokenScope(r.getReadOnly(), r.getNamespace(), r.getDirectory());
+    TokenScope scope =
+        new TokenScope(r.getReadOnly(), r.getNamespace(), r.getDirectory(), r.getPath());
     return new CredentialTerms(r.getNote(), scope, r.getCreatedBy());
   }
 
@@ -107,7 +112,9 @@ final class TokenRows {
         switch (CredentialKind.ofNumber(r.getKind())) {
           case TOKEN ->
               new Credential.AccessToken(HexFormat.of().formatHex(secret), r.getKeyVersion());
-          case DEVICE -> new Credential.Device(r.getEndpoint(), r.getRegisteredAtMillis());
+          case DEVICE ->
+              new Credential.Device(r.getEndpoint(), r.getConsoleUrl(), r.getRegisteredAtMillis());
+          case SESSION -> new Credential.Session(HexFormat.of().formatHex(secret));
           case S3_KEY -> new Credential.S3Key(new WrappedKey(r.getKeyVersion(), secret));
         };
     return new Credential(

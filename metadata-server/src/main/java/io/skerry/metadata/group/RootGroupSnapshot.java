@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Immutable, indexed snapshot of the root group at one log index: users, namespaces, nodes and
 /// placement groups. The root group is small enough to be held in memory in full.
@@ -133,11 +134,13 @@ public final class RootGroupSnapshot {
     caRetirementMillis = state.counter(Counter.Kind.CA_RETIREMENT, 0);
   }
 
-  /// Indexes devices and S3 keys, and returns the devices of gateways.
+  /// Indexes devices, sessions and S3 keys, and returns the devices of gateways.
   private List<Credential> loadCredentials(StateReader state) {
     List<Credential> devices = all(state, Credential.of(CredentialKind.DEVICE));
     devices.forEach(row -> credentials.put(row.id(), row));
-    all(state, Credential.of(CredentialKind.S3_KEY)).forEach(row -> credentials.put(row.id(), row));
+    for (CredentialKind kind : List.of(CredentialKind.S3_KEY, CredentialKind.SESSION)) {
+      all(state, Credential.of(kind)).forEach(row -> credentials.put(row.id(), row));
+    }
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
 
@@ -214,7 +217,8 @@ public final class RootGroupSnapshot {
         : Optional.ofNullable((role == Role.MIRROR ? mirrorIdentities : users).get(name));
   }
 
-  /// Looks up a device or an S3 key. Access tokens are too numerous to be part of a snapshot.
+  /// Looks up a device, a session or an S3 key. Access tokens are too numerous to be part of a
+  /// snapshot.
   public Optional<Credential> credential(CredentialKind kind, String id) {
     return Optional.ofNullable(credentials.get(id)).filter(row -> row.kind() == kind);
   }
@@ -224,12 +228,22 @@ public final class RootGroupSnapshot {
     return gateways;
   }
 
-  /// Returns the URL that a gateway registered most recently, or an empty string.
+  /// Returns the S3 URL that a gateway registered most recently, or an empty string.
   public String gatewayEndpoint() {
+    return newestUrl(Credential.Device::endpoint);
+  }
+
+  /// Like [#gatewayEndpoint], for the shared console. The URL does not end with a slash.
+  public String consoleUrl() {
+    return newestUrl(Credential.Device::consoleUrl);
+  }
+
+  private String newestUrl(Function<Credential.Device, String> url) {
     return gateways.stream()
         .map(row -> (Credential.Device) row.detail())
+        .filter(it -> !url.apply(it).isEmpty())
         .max(Comparator.comparingLong(Credential.Device::registeredAtMillis))
-        .map(Credential.Device::endpoint)
+        .map(url)
         .orElse("");
   }
 

@@ -545,7 +545,7 @@ public final class SampleRows {
               1,
               Credential.NEVER,
               CredentialTerms.NONE,
-              new Credential.Device("https://s3.example", 5)),
+              new Credential.Device("https://s3.example", "", 5)),
           new Credential(
               Credential.accessKeyId(-2),
               Role.USER,

@@ -56,8 +56,8 @@ public record CreateCredential(Caller caller, Credential credential) implements 
             MasterKeys.requireCurrent(state, key.secret());
             yield credential.number();
           }
-          case Credential.Device _ ->
-              throw RejectedException.invalid("A device needs a join token");
+          case Credential.Device _, Credential.Session _ ->
+              throw RejectedException.invalid("This kind of credential needs a join token");
         };
     state.put(credential);
     return Outcome.done(result);

@@ -11,6 +11,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Node;
@@ -23,8 +24,11 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +45,12 @@ public record CreateToken(
     CredentialTerms terms)
     implements ClientCommand {
   private static final int HASH_BYTES = 32;
+
+  /// A further token replaces the one that expires first.
+  private static final int MAX_OWN_TOKENS = 20;
+
+  /// Does not apply to invitations by an administrator.
+  private static final int MAX_OWN_DEVICES = 200;
 
   /// Creates a command for a token without terms.
   public CreateToken(
@@ -61,7 +71,9 @@ public record CreateToken(
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    Permissions.requireSuperuser(caller);
+    if (!caller.superuser()) {
+      requireOwnDevice(state);
+    }
     if (role != Role.MIRROR) {
       AccountName.requireAccount(name);
     }
@@ -87,6 +99,27 @@ public record CreateToken(
         new Token(
             hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion, terms));
     return Outcome.done((long) macVersion);
+  }
+
+  /// Users invite their own devices and browsers.
+  private void requireOwnDevice(Overlay state) throws RejectedException {
+    if (role != Role.USER
+        || state.get(User.key(name)).filter(it -> it.uid() == caller.uid()).isEmpty()) {
+      Permissions.requireSuperuser(caller);
+    }
+    List<Token> own =
+        state.scanAll(Token.all()).stream()
+            .filter(it -> it.role() == Role.USER && it.name().equals(name))
+            .sorted(Comparator.comparingLong(Token::expiresAtMillis).reversed())
+            .toList();
+    own.stream().skip(MAX_OWN_TOKENS - 1).forEach(it -> state.delete(it.key()));
+    if (state.scan(Credential.of(CredentialKind.DEVICE, name), MAX_OWN_DEVICES).size()
+        == MAX_OWN_DEVICES) {
+      throw new RejectedException(
+          ErrorCode.QUOTA_EXCEEDED,
+          "%s has %d devices, which is the limit; revoke some (see skerry device list)"
+              .formatted(name, MAX_OWN_DEVICES));
+    }
   }
 
   /// If two servers shared a name, only one could register, and its row would hide the other's

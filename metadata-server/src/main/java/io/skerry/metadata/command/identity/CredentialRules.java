@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /// Logic shared by the commands that create and revoke credentials.
 public final class CredentialRules {
-  /// Maximum lifetime of a certificate issued for an access token or an S3 key.
+  /// Maximum lifetime of a certificate issued for any credential but a device.
   public static final Duration MAX_CERTIFICATE_TTL = Duration.ofHours(1);
 
   /// For clock skew and for the one-second precision of certificate expiry.
@@ -25,6 +25,7 @@ public final class CredentialRules {
 
   private static final int MAX_SWEPT = 100;
   private static final int MAX_NOTE_LENGTH = 200;
+  private static final int MAX_PATH_LENGTH = 1_024;
 
   private CredentialRules() {}
 
@@ -41,6 +42,10 @@ public final class CredentialRules {
           "A note is limited to one line of " + MAX_NOTE_LENGTH + " characters");
     }
     TokenScope scope = terms.scope();
+    if (scope.path().length() > MAX_PATH_LENGTH
+        || (scope.directory() == 0 && !scope.path().isEmpty())) {
+      throw RejectedException.invalid("The path of the scope is too long or has no directory");
+    }
     if (scope.directory() < 0
         || scope.directory() > InodeId.MAX_NUMBER
         || (scope.directory() != 0 && scope.namespace().isEmpty())) {
@@ -52,8 +57,9 @@ public final class CredentialRules {
       throw RejectedException.notFound("No such namespace: " + scope.namespace());
     }
     if (requireDevice(state, caller, terms.createdBy())
-        .filter(creator -> !creator.terms().scope().includes(scope))
-        .isPresent()) {
+            .filter(creator -> !creator.terms().scope().includes(scope))
+            .isPresent()
+        || !caller.scope().includes(scope)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
           "this device is limited, and its tokens and keys need the same limits; see: skerry"

@@ -50,7 +50,7 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis, String 
     if (token.get().deviceKey().isPresent()) {
       state.put(device(token.get()));
     }
-    deleteExpired(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
+    deleteExpired(state, token.get(), nowMillis);
     return Outcome.done();
   }
 
@@ -65,7 +65,8 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis, String 
         Credential.Device.UNREGISTERED);
   }
 
-  private void deleteExpired(Overlay state, List<Token> tokens) {
+  static void deleteExpired(Overlay state, Token redeemed, long nowMillis) {
+    List<Token> tokens = state.scan(Token.all().after(redeemed.key()), MAX_SWEPT);
     // A redeemed token is the only record that an unregistered server has a certificate.
     List<Token> retained =
         RevokeUnregisteredNode.unregisteredTokens(

@@ -10,7 +10,10 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.regex.Pattern;
 
 /// Records the URL of a gateway in the row of its device, so that revocation withdraws it.
-public record RegisterGateway(long nowMillis, RowKey<Credential> device, String endpoint)
+///
+/// @param console whether the URL is that of a shared console, not of S3
+public record RegisterGateway(
+    long nowMillis, RowKey<Credential> device, String endpoint, boolean console)
     implements Command {
   /// Strict, because users paste the URL into configuration files and shells.
   private static final Pattern URL =
@@ -24,7 +27,12 @@ public record RegisterGateway(long nowMillis, RowKey<Credential> device, String 
           "An endpoint must have the form http[s]://HOST[:PORT][/PATH]");
     }
     Credential gateway = state.require(device, ErrorCode.UNAUTHENTICATED);
-    state.put(gateway.withDetail(new Credential.Device(endpoint, nowMillis)));
+    Credential.Device old = (Credential.Device) gateway.detail();
+    state.put(
+        gateway.withDetail(
+            console
+                ? new Credential.Device(old.endpoint(), endpoint.replaceFirst("/+$", ""), nowMillis)
+                : new Credential.Device(endpoint, old.consoleUrl(), nowMillis)));
     return Outcome.done();
   }
 }

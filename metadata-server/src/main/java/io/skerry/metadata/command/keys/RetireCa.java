@@ -14,6 +14,7 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
@@ -59,6 +60,10 @@ public record RetireCa(Secret certificate, long nowMillis) implements ClientComm
         state.delete(row.key());
       }
     }
+    // A holder of the old key could have signed in as an administrator.
+    state.scanAll(Credential.of(CredentialKind.SESSION)).stream()
+        .filter(session -> session.role() != Role.USER)
+        .forEach(session -> CredentialRules.revoke(state, session, nowMillis));
     return Outcome.done();
   }
 }

@@ -16,7 +16,7 @@ import java.util.HexFormat;
 /// is in every certificate issued for it. Using a credential does not modify this row.
 ///
 /// @param id public identifier, unique across all kinds
-/// @param role the role of its certificates; `USER` except for devices
+/// @param role the role of its certificates; `USER` except for devices and sessions
 /// @param name the user or the gateway
 /// @param expiresAtMillis [#NEVER] if it is valid until it is revoked
 public record Credential(
@@ -44,11 +44,18 @@ public record Credential(
 
   /// A machine that redeemed a join token.
   ///
-  /// @param endpoint the URL that a gateway registered; otherwise empty
-  public record Device(String endpoint, long registeredAtMillis) implements Detail {
+  /// @param endpoint the S3 URL that a gateway registered; otherwise empty
+  /// @param consoleUrl likewise for a shared console
+  public record Device(String endpoint, String consoleUrl, long registeredAtMillis)
+      implements Detail {
     public static final Duration CERTIFICATE_TTL = Duration.ofDays(90);
-    public static final Device UNREGISTERED = new Device("", 0);
+    public static final Device UNREGISTERED = new Device("", "", 0);
   }
+
+  /// A signed-in browser (ADR 0051).
+  ///
+  /// @param hash SHA-256 of the secret, in hex
+  public record Session(String hash) implements Detail {}
 
   /// An S3 key.
   ///
@@ -82,6 +89,7 @@ public record Credential(
       case AccessToken _ -> CredentialKind.TOKEN;
       case Device _ -> CredentialKind.DEVICE;
       case S3Key _ -> CredentialKind.S3_KEY;
+      case Session _ -> CredentialKind.SESSION;
     };
   }
 
@@ -97,6 +105,10 @@ public record Credential(
   /// Returns the secret of an S3 key; must not be called for other kinds.
   public WrappedKey wrappedSecret() {
     return ((S3Key) detail).secret();
+  }
+
+  public Credential expiringAt(long millis) {
+    return new Credential(id, role, name, createdAtMillis, millis, terms, detail);
   }
 
   public Credential withDetail(Detail changed) {

@@ -178,11 +178,13 @@ public final class RequestResolver {
     if (reason.isPresent()) {
       throw reason.get();
     }
-    // A device without a row could not be listed or revoked.
-    Optional<PresentedCredential> device = credential().filter(PresentedCredential::isDevice);
-    if (device.isPresent()
-        && find(rows -> rows.credential(CredentialKind.DEVICE, device.get().id())).isEmpty()) {
-      throw RevocationCheck.unknownDevice(identity());
+    // A device or session without a row could not be listed or revoked.
+    Optional<PresentedCredential> own = credential().filter(PresentedCredential::isPersonal);
+    if (own.isPresent()
+        && find(rows -> rows.credential(own.get().kind(), own.get().id())).isEmpty()) {
+      throw own.get().isDevice()
+          ? RevocationCheck.unknownDevice(identity())
+          : new RpcException(ErrorCode.UNAUTHENTICATED, "the browser session has ended");
     }
   }
 
@@ -197,6 +199,15 @@ public final class RequestResolver {
         .filter(PresentedCredential::isDevice)
         .map(PresentedCredential::id)
         .orElse("");
+  }
+
+  /// Returns the ID of the device whose revocation ends what the caller creates: its own, or the
+  /// one that signed in its browser. Empty if there is none.
+  public String creatorId() {
+    return credential()
+        .flatMap(it -> snapshot().credential(CredentialKind.SESSION, it.id()))
+        .map(session -> session.terms().createdBy())
+        .orElseGet(RequestResolver::deviceId);
   }
 
   /// Returns the caller, rejecting the call unless it has the admin role.

@@ -27,6 +27,7 @@ import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
 import io.skerry.proto.rpc.CredentialServiceGrpc;
+import io.skerry.proto.rpc.FindConsoleReply;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
 import io.skerry.proto.rpc.PrepareBucketsReply;
@@ -48,8 +49,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// gRPC handlers for access tokens, devices and S3 keys (ADR 0049). Only a device can create
-/// credentials, so a stolen token or key cannot be used to obtain others.
+/// gRPC handlers for access tokens, devices and S3 keys (ADR 0049). Only a device or a browser
+/// session can create credentials, so a stolen token or key cannot be used to obtain others.
 public final class CredentialHandlers implements BindableService {
   private static final Duration DEFAULT_TOKEN_TTL = Duration.ofDays(1);
   private static final Duration MAX_TOKEN_TTL = Duration.ofDays(30);
@@ -81,6 +82,7 @@ public final class CredentialHandlers implements BindableService {
         .unary(CredentialServiceGrpc.getListCredentialsMethod(), this::list)
         .unary(CredentialServiceGrpc.getRevokeCredentialMethod(), this::revoke)
         .unary(CredentialServiceGrpc.getPrepareBucketsMethod(), _ -> prepareBuckets())
+        .unary(CredentialServiceGrpc.getFindConsoleMethod(), _ -> findConsole())
         .build();
   }
 
@@ -98,7 +100,8 @@ public final class CredentialHandlers implements BindableService {
         switch (kind(request.getKind())) {
           case TOKEN -> createToken(root, caller, user, request);
           case S3_KEY -> createS3Key(root, caller, user, request);
-          case DEVICE -> throw RpcException.invalid("a device is created with a join token");
+          case DEVICE, SESSION ->
+              throw RpcException.invalid("this kind of credential is created with a join token");
         };
     audit("CreateCredential", reply.getInfo());
     return reply;
@@ -147,6 +150,12 @@ public final class CredentialHandlers implements BindableService {
         .build();
   }
 
+  private FindConsoleReply findConsole() {
+    var _ = resolver.root();
+    var _ = caller();
+    return FindConsoleReply.newBuilder().setUrl(resolver.snapshot().consoleUrl()).build();
+  }
+
   private PrepareBucketsReply prepareBuckets() {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
@@ -172,7 +181,7 @@ public final class CredentialHandlers implements BindableService {
     long now = mutations.nowMillis();
     CredentialTerms terms =
         new CredentialTerms(
-            request.getNote(), ScopeMessages.scope(request.getScope()), RequestResolver.deviceId());
+            request.getNote(), ScopeMessages.scope(request.getScope()), resolver.creatorId());
     long expires = ttl.isZero() ? Credential.NEVER : now + ttl.toMillis();
     return new Credential(id, Role.USER, user, now, expires, terms, detail);
   }
@@ -264,13 +273,13 @@ public final class CredentialHandlers implements BindableService {
   /// A token, a key or a limited device sees only itself and what was created from it.
   private static boolean isVisible(Credential row) {
     return RequestResolver.credential()
-        .filter(own -> !own.isDevice() || !own.scope().equals(TokenScope.FULL))
+        .filter(own -> !own.isPersonal() || !own.scope().equals(TokenScope.FULL))
         .map(own -> own.id().equals(row.id()) || own.id().equals(row.terms().createdBy()))
         .orElse(true);
   }
 
   private static boolean isShortLived() {
-    return RequestResolver.credential().filter(it -> !it.isDevice()).isPresent();
+    return RequestResolver.credential().filter(it -> !it.isPersonal()).isPresent();
   }
 
   private static boolean isCurrent(String id) {

@@ -45,12 +45,14 @@ public final class GatewayHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final S3KeyExchange exchange;
+  private final SessionCalls sessions;
 
   public GatewayHandlers(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.exchange = new S3KeyExchange(shared, servers);
+    this.sessions = new SessionCalls(shared, servers);
   }
 
   @Override
@@ -58,6 +60,9 @@ public final class GatewayHandlers implements BindableService {
     return new ServiceBuilder(GatewayServiceGrpc.getServiceDescriptor())
         .unary(GatewayServiceGrpc.getRegisterGatewayMethod(), this::register)
         .unary(GatewayServiceGrpc.getAuthenticateKeyMethod(), exchange::authenticate)
+        .unary(GatewayServiceGrpc.getCreateSessionMethod(), sessions::create)
+        .unary(GatewayServiceGrpc.getAuthenticateBrowserMethod(), sessions::authenticate)
+        .unary(GatewayServiceGrpc.getSignOutMethod(), sessions::signOut)
         .unary(GatewayServiceGrpc.getFindBucketMethod(), this::findBucket)
         .unary(GatewayServiceGrpc.getListBucketsMethod(), this::listBuckets)
         .unary(GatewayServiceGrpc.getGetBucketCorsMethod(), this::cors)
@@ -76,7 +81,8 @@ public final class GatewayHandlers implements BindableService {
     mutations.submitWithoutSession(
         root,
         Caller.SERVICE,
-        new RegisterGateway(mutations.nowMillis(), device, request.getEndpoint()));
+        new RegisterGateway(
+            mutations.nowMillis(), device, request.getEndpoint(), request.getConsole()));
     Audit.record(caller.principal(), "RegisterGateway " + request.getEndpoint(), "done");
     return RegisterGatewayReply.getDefaultInstance();
   }

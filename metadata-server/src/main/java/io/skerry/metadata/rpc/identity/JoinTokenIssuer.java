@@ -21,10 +21,13 @@ import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MirrorToken;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -49,7 +52,7 @@ public final class JoinTokenIssuer {
 
   public CreateTokenReply create(CreateTokenRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = isForSelf(request) ? resolver.caller() : resolver.requireAdmin();
     Role role = role(request);
     TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), request.getId());
 
@@ -67,7 +70,7 @@ public final class JoinTokenIssuer {
             : request.getName();
     CredentialTerms terms =
         new CredentialTerms(
-            request.getNote(), ScopeMessages.scope(request.getScope()), RequestResolver.deviceId());
+            request.getNote(), ScopeMessages.scope(request.getScope()), resolver.creatorId());
     CreateToken command =
         new CreateToken(
             caller,
@@ -91,6 +94,18 @@ public final class JoinTokenIssuer {
                 : token.text())
         .setExpiresAtMillis(expiresAtMillis)
         .build();
+  }
+
+  /// Returns whether a user's unlimited device or browser asks for a token for the same user.
+  private static boolean isForSelf(CreateTokenRequest request) {
+    PeerIdentity identity = RequestResolver.identity();
+    return identity.role() == Role.USER
+        && request.getRole() == WireEnum.ROLE.encode(Role.USER)
+        && request.getName().equals(identity.name())
+        && Impersonation.CLAIM.get() == null
+        && RequestResolver.credential()
+            .filter(it -> it.isPersonal() && it.scope().equals(TokenScope.FULL))
+            .isPresent();
   }
 
   private Role role(CreateTokenRequest request) {

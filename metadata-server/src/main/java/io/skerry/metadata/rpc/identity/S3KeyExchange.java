@@ -1,7 +1,6 @@
 package io.skerry.metadata.rpc.identity;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.command.identity.CredentialRules;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.AdvertisedServers;
@@ -9,40 +8,27 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
-import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.S3Proof;
 import io.skerry.proto.rpc.AuthenticateKeyReply;
 import io.skerry.proto.rpc.AuthenticateKeyRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.Role;
-import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.Revocations;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Verifies the signature of an S3 request for a gateway, and issues a short-lived certificate for
 /// its key (ADR 0049). Nothing is written, so retries are safe.
 final class S3KeyExchange {
-  /// Lets the requests that a gateway accepted just before a key expired finish. A failed TLS
-  /// handshake would look like an outage.
-  private static final long EXPIRY_GRACE_MILLIS = 30_000;
-
   /// The secrets that have been used, so that a key service is called once per key.
   private final Map<String, String> secrets = new ConcurrentHashMap<>();
 
   private final HandlerDependencies shared;
-  private final CredentialIssuer issuer;
-  private final AdvertisedServers servers;
+  private final GatewayCertificateIssuer issuer;
 
   S3KeyExchange(HandlerDependencies shared, AdvertisedServers servers) {
     this.shared = shared;
-    this.issuer = new CredentialIssuer(shared);
-    this.servers = servers;
+    this.issuer = new GatewayCertificateIssuer(shared, servers);
   }
 
   AuthenticateKeyReply authenticate(AuthenticateKeyRequest request) {
@@ -72,9 +58,7 @@ final class S3KeyExchange {
             .setUser(key.name())
             .setSigningKey(ByteString.copyFrom(proof.signingKey(secret)));
     if (!request.getPublicKey().isEmpty()) {
-      Instant issuedAt = Revocations.issueTime(now, rows.revokedAtMillis(Role.USER, key.name()));
-      addCertificate(
-          reply, key, JoinHandlers.publicKey(request.getPublicKey().toByteArray()), issuedAt);
+      reply.setCertificate(issuer.issue(rows, key, request.getPublicKey(), now));
     }
     // Version 2 requests all come here, but disclose nothing unless they get a certificate.
     if (!request.getPublicKey().isEmpty() || !proof.scope().isEmpty()) {
@@ -92,29 +76,5 @@ final class S3KeyExchange {
       secrets.put(key.id(), secret);
     }
     return secret;
-  }
-
-  private void addCertificate(
-      AuthenticateKeyReply.Builder reply, Credential key, PublicKey subject, Instant issuedAt) {
-    long ttlMillis =
-        Math.clamp(
-            key.expiresAtMillis() - issuedAt.toEpochMilli(),
-            0,
-            CredentialRules.MAX_CERTIFICATE_TTL.toMillis());
-    long validMillis =
-        Math.min(ttlMillis + EXPIRY_GRACE_MILLIS, CredentialRules.MAX_CERTIFICATE_TTL.toMillis());
-    var issuance =
-        CertificateAuthority.Issuance.shortLived(
-            issuedAt, issuedAt.plusMillis(validMillis), CredentialIssuer.claim(key));
-    PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, key.name());
-    CertificateAuthority ca = issuer.loadCa();
-    try {
-      reply
-          .setCertificateChain(ca.chain(ca.issue(identity, subject, List.of(), issuance)))
-          .setCaCertificates(ca.trust().pem())
-          .setTtlMillis(ttlMillis);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot sign the certificate", e);
-    }
   }
 }

@@ -262,11 +262,11 @@ class P5CredentialCommandsTest {
   @Test
   void endpointCannotInjectConfiguration() {
     RowKey<Credential> gateway = device(Role.GATEWAY, "s3", TokenScope.FULL, "").key();
-    runOk(new RegisterGateway(1, gateway, "http://[::1]:9000"));
-    runOk(new RegisterGateway(1, gateway, "https://s3.example.com/files"));
+    runOk(new RegisterGateway(1, gateway, "http://[::1]:9000", false));
+    runOk(new RegisterGateway(1, gateway, "https://s3.example.com/files", false));
     for (String url :
         List.of("", "ftp://a", "https://a\ncredential_process = sh", "http://$(id)")) {
-      assertRejected(ErrorCode.INVALID_ARGUMENT, new RegisterGateway(1, gateway, url));
+      assertRejected(ErrorCode.INVALID_ARGUMENT, new RegisterGateway(1, gateway, url, false));
     }
   }
 

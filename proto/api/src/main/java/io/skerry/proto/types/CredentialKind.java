@@ -7,7 +7,10 @@ public enum CredentialKind implements Labeled {
   /// The renewable certificate of a machine that joined as a user or as a gateway.
   DEVICE(2, "device"),
   /// A secret that signs S3 requests, which a gateway exchanges for short-lived certificates.
-  S3_KEY(3, "S3 key");
+  S3_KEY(3, "S3 key"),
+  /// A secret in a signed-in browser, which a shared console exchanges for short-lived
+  /// certificates.
+  SESSION(4, "browser session");
 
   private final int number;
   private final String noun;

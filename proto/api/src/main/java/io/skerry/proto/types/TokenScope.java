@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 /// @param readOnly whether modifications are forbidden
 /// @param namespace the only accessible namespace; empty for all
 /// @param directory inode ID of the only accessible directory tree in that namespace; 0 for all
-public record TokenScope(boolean readOnly, String namespace, long directory) {
+/// @param path where that directory was when the scope was chosen; empty if unknown. It is only for
+///   listings, and not part of certificates.
+public record TokenScope(boolean readOnly, String namespace, long directory, String path) {
   /// No restrictions.
   public static final TokenScope FULL = new TokenScope(false, "");
 
@@ -22,6 +24,16 @@ public record TokenScope(boolean readOnly, String namespace, long directory) {
   /// Creates a scope that is not limited to a directory.
   public TokenScope(boolean readOnly, String namespace) {
     this(readOnly, namespace, 0);
+  }
+
+  /// Creates a scope whose path is unknown.
+  public TokenScope(boolean readOnly, String namespace, long directory) {
+    this(readOnly, namespace, directory, "");
+  }
+
+  /// Like [#toString], with the path of the directory if that is known.
+  public String describe() {
+    return path.isEmpty() ? toString() : (readOnly ? "read only, " : "") + path;
   }
 
   public boolean covers(String name) {

@@ -12,10 +12,12 @@ public final class ScopeMessages {
         .setReadOnly(scope.readOnly())
         .setNamespace(scope.namespace())
         .setDirectory(scope.directory())
+        .setPath(scope.path())
         .build();
   }
 
   public static TokenScope scope(ScopeInfo message) {
-    return new TokenScope(message.getReadOnly(), message.getNamespace(), message.getDirectory());
+    return new TokenScope(
+        message.getReadOnly(), message.getNamespace(), message.getDirectory(), message.getPath());
   }
 }

@@ -103,7 +103,10 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
   /// Returns the message for a caller that lacks the admin role.
   public static String notAdministrator(
       PeerIdentity caller, Optional<PeerCertificate> certificate) {
-    return certificate.flatMap(PeerCertificate::credential).filter(it -> !it.isDevice()).isPresent()
+    return certificate
+            .flatMap(PeerCertificate::credential)
+            .filter(it -> !it.isPersonal())
+            .isPresent()
         ? "an access token never has administrator rights; use an administrator's identity"
         : caller.principal() + " is not an administrator of this cluster";
   }

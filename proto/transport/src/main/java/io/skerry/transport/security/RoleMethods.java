@@ -51,12 +51,13 @@ final class RoleMethods {
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
 
-  /// These reveal only the names of buckets, unless the caller presents a user's signature.
+  /// These reveal only the names of buckets, unless the caller presents a user's proof.
   static final Set<String> GATEWAY =
       Stream.of(
               methods("Call", "Multiplex"),
               methods("Cluster", "WhoAmI ListServers RenewCertificate"),
               methods("Gateway", "RegisterGateway AuthenticateKey"),
+              methods("Gateway", "CreateSession AuthenticateBrowser SignOut"),
               methods("Gateway", "FindBucket ListBuckets GetBucketCors"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());

@@ -10,7 +10,7 @@ import java.util.Optional;
 ///
 /// @param id public identifier, used to revoke it; for an S3 key, its access key ID
 /// @param user the user that it authenticates as, or the name of a gateway
-/// @param role always `USER` except for devices
+/// @param role always `USER` except for devices and browser sessions
 /// @param note description given at creation; for a device, by default its host name
 /// @param expires empty if it is valid until it is revoked
 /// @param scope restrictions on the user's permissions

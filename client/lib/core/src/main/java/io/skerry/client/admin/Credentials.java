@@ -5,6 +5,7 @@ import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Access tokens, devices and S3 keys. Users manage their own, and administrators those of any
 /// user. Thread-safe; errors are as for [ClusterAdmin].
@@ -25,6 +26,15 @@ public interface Credentials {
   ///
   /// @throws SkerryException PERMISSION_DENIED if the caller's credential is limited
   void prepareBuckets() throws SkerryException;
+
+  /// Returns the URL of the shared console, without a final slash; empty if none has ever run.
+  Optional<String> consoleUrl() throws SkerryException;
+
+  /// Returns the URL at which a user's join token signs in a browser instead of a device; empty if
+  /// there is no shared console. The URL is a secret.
+  default Optional<String> signInLink(String joinToken) throws SkerryException {
+    return consoleUrl().map(url -> url + "/#/login?token=" + joinToken);
+  }
 
   /// Lists a user's valid credentials of one kind, oldest first.
   ///

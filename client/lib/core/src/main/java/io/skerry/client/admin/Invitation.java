@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /// @param addedTo the groups of which the user was not yet a member
 /// @param newGroups those of them that were created
 /// @param token the join token, which is a secret
+/// @param link signs in a browser with that token instead; empty without a shared console
 /// @param expires when the token expires, by the caller's clock
 public record Invitation(
     UserAccount user,
@@ -28,6 +29,7 @@ public record Invitation(
     List<String> addedTo,
     List<NewGroup> newGroups,
     String token,
+    Optional<String> link,
     Instant expires)
     implements Secret {
 
@@ -70,7 +72,14 @@ public record Invitation(
     }
     Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
     String token = tokens.create();
-    return new Invitation(user, existing.isEmpty(), added, created, token, expires);
+    return new Invitation(
+        user,
+        existing.isEmpty(),
+        added,
+        created,
+        token,
+        cluster.credentials().signInLink(token),
+        expires);
   }
 
   /// Returns whether a join token names only loopback addresses, which no other machine can use.

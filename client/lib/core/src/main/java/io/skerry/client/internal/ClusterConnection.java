@@ -26,7 +26,6 @@ import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.client.internal.time.SharedThreads;
 import io.skerry.client.internal.transport.CertificateRenewal;
 import io.skerry.client.internal.transport.ChannelPool;
-import io.skerry.client.s3.Gateway;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
@@ -91,7 +90,7 @@ public final class ClusterConnection implements Skerry {
     openFiles = new OpenFileLeaseRenewer(content, threads);
     router.setHandleSource(openFiles::newestHandle);
     data = dataContext(config, content, parent.map(it -> it.client().data));
-    files = new RemoteFileSystem(calls, cluster, data, () -> gateway(config));
+    files = new RemoteFileSystem(calls, cluster, data, () -> gatewayCertificates(config));
   }
 
   private DataContext dataContext(
@@ -113,9 +112,8 @@ public final class ClusterConnection implements Skerry {
         calls.router().outages());
   }
 
-  private Gateway gateway(ClientConfig config) {
-    return new RemoteGateway(
-        calls,
+  private GatewayCertificates gatewayCertificates(ClientConfig config) {
+    return new GatewayCertificates(
         channels,
         certificates -> {
           ClientConfig forKey =

@@ -4,6 +4,7 @@ import static io.skerry.client.internal.path.RemotePath.parseBelowRoot;
 import static io.skerry.client.internal.path.RemotePath.parseInNamespace;
 
 import io.skerry.client.ChangeFeed;
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.DirectoryListing;
@@ -118,10 +119,13 @@ final class RemoteFileSystem implements FileSystem {
   private final DataContext data;
   private final FileAttributes attributes;
   private final FileLocks locks;
-  private final Supplier<Gateway> gateway;
+  private final Supplier<GatewayCertificates> gateway;
 
   RemoteFileSystem(
-      MetadataCalls calls, ClusterAdmin admin, DataContext data, Supplier<Gateway> gateway) {
+      MetadataCalls calls,
+      ClusterAdmin admin,
+      DataContext data,
+      Supplier<GatewayCertificates> gateway) {
     this.gateway = gateway;
     this.calls = calls;
     this.admin = admin;
@@ -737,7 +741,10 @@ final class RemoteFileSystem implements FileSystem {
       return type.cast(source);
     }
     if (type == Gateway.class) {
-      return type.cast(gateway.get());
+      return type.cast(new RemoteGateway(calls, gateway.get()));
+    }
+    if (type == ConsoleGateway.class) {
+      return type.cast(new RemoteConsoleGateway(calls, gateway.get()));
     }
     if (type == Bucket.Source.class) {
       Bucket.Source source =

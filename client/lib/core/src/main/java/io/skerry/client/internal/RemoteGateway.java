@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.GatewayCertificates.Certificate;
 import io.skerry.client.internal.namespace.MetadataCalls;
-import io.skerry.client.internal.time.SuspendAwareClock;
-import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.client.s3.Gateway;
 import io.skerry.proto.rpc.AuthenticateKeyReply;
 import io.skerry.proto.rpc.AuthenticateKeyRequest;
@@ -19,42 +18,24 @@ import io.skerry.proto.rpc.ListBucketsReply;
 import io.skerry.proto.rpc.ListBucketsRequest;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.Pem;
-import io.skerry.transport.security.TrustBundle;
-import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Implements [Gateway] with requests to the metadata servers.
 final class RemoteGateway implements Gateway {
-  /// The pause after a failed renewal. A refusal lasts until the key presents a newer signature.
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   private final MetadataCalls calls;
-  private final ChannelPool channels;
-  private final Function<Supplier<MutualTls>, Skerry> connector;
-  private final KeyPair keyPair = newKeyPair();
+  private final GatewayCertificates issued;
 
   /// The certificates that are not due for renewal, by access key ID. Every Version 2 request is
   /// authenticated, and signing a certificate takes the leader milliseconds.
-  private final Map<String, KeyCertificate> certificates = new ConcurrentHashMap<>();
+  private final Map<String, Certificate> certificates = new ConcurrentHashMap<>();
 
-  /// @param trustId the CAs that the gateway trusted when the certificate was requested
-  /// @param renewAtNanos by [SuspendAwareClock]
-  private record KeyCertificate(MutualTls tls, String trustId, long renewAtNanos) {}
-
-  private record VerifiedLogin(Proof proof, String user, ByteString key, KeyCertificate certificate)
+  private record VerifiedLogin(Proof proof, String user, ByteString key, Certificate certificate)
       implements Login {
     @Override
     public byte[] signingKey() {
@@ -63,7 +44,7 @@ final class RemoteGateway implements Gateway {
 
     @Override
     public boolean isStale() {
-      return SuspendAwareClock.nanos() - certificate.renewAtNanos() >= 0;
+      return certificate.isStale();
     }
 
     @Override
@@ -72,22 +53,9 @@ final class RemoteGateway implements Gateway {
     }
   }
 
-  /// @param connector creates a client that polls the supplier for its current certificate
-  RemoteGateway(
-      MetadataCalls calls, ChannelPool channels, Function<Supplier<MutualTls>, Skerry> connector) {
+  RemoteGateway(MetadataCalls calls, GatewayCertificates issued) {
     this.calls = calls;
-    this.channels = channels;
-    this.connector = connector;
-  }
-
-  private static KeyPair newKeyPair() {
-    try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-      generator.initialize(new ECGenParameterSpec("secp256r1"));
-      return generator.generateKeyPair();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support P-256", e);
-    }
+    this.issued = issued;
   }
 
   @Override
@@ -104,7 +72,7 @@ final class RemoteGateway implements Gateway {
   }
 
   private VerifiedLogin verify(Proof proof) throws SkerryException {
-    Optional<KeyCertificate> cached = freshCertificate(proof);
+    Optional<Certificate> cached = freshCertificate(proof);
     var request =
         AuthenticateKeyRequest.newBuilder()
             .setAccessKeyId(proof.accessKeyId())
@@ -112,80 +80,34 @@ final class RemoteGateway implements Gateway {
             .setStringToSign(proof.stringToSign())
             .setSignature(proof.signature());
     if (cached.isEmpty()) {
-      request.setPublicKey(ByteString.copyFrom(keyPair.getPublic().getEncoded()));
+      request.setPublicKey(issued.publicKey());
     }
-    String trustId = channels.tls().trustId();
+    String trustId = issued.trustId();
     AuthenticateKeyReply reply =
         calls.queryCluster(GatewayServiceGrpc.getAuthenticateKeyMethod(), request.build());
-    KeyCertificate certificate = cached.isPresent() ? cached.get() : parse(reply, trustId);
+    Certificate certificate =
+        cached.isPresent() ? cached.get() : issued.parse(reply.getCertificate(), trustId);
     if (cached.isEmpty()) {
-      certificates.values().removeIf(this::isDue);
+      certificates.values().removeIf(issued::isDue);
       certificates.put(proof.accessKeyId(), certificate);
     }
     return new VerifiedLogin(proof, reply.getUser(), reply.getSigningKey(), certificate);
   }
 
-  private Optional<KeyCertificate> freshCertificate(Proof proof) {
-    return Optional.ofNullable(certificates.get(proof.accessKeyId())).filter(it -> !isDue(it));
-  }
-
-  private boolean isDue(KeyCertificate certificate) {
-    return SuspendAwareClock.nanos() - certificate.renewAtNanos() >= 0
-        || !certificate.trustId().equals(channels.tls().trustId());
-  }
-
-  private KeyCertificate parse(AuthenticateKeyReply reply, String trustId) throws SkerryException {
-    try {
-      MutualTls tls =
-          new MutualTls(
-              keyPair.getPrivate(),
-              Pem.certificates(reply.getCertificateChain()),
-              TrustBundle.parse(reply.getCaCertificates()));
-      long halfLife = TimeUnit.MILLISECONDS.toNanos(reply.getTtlMillis()) / 2;
-      return new KeyCertificate(tls, trustId, SuspendAwareClock.nanos() + halfLife);
-    } catch (GeneralSecurityException e) {
-      throw new SkerryException(
-          ErrorCode.INTERNAL, "", "the server sent an invalid certificate: " + e.getMessage(), e);
-    }
+  private Optional<Certificate> freshCertificate(Proof proof) {
+    return Optional.ofNullable(certificates.get(proof.accessKeyId()))
+        .filter(it -> !issued.isDue(it));
   }
 
   @Override
   public Skerry connect(Supplier<Login> newest) {
-    return connector.apply(new Renewal(() -> (VerifiedLogin) newest.get()));
-  }
-
-  /// Supplies the current certificate of one client.
-  private final class Renewal implements Supplier<MutualTls> {
-    private final Supplier<VerifiedLogin> newest;
-    private KeyCertificate current;
-    private long retryAtNanos = System.nanoTime();
-
-    Renewal(Supplier<VerifiedLogin> newest) {
-      this.newest = newest;
-      this.current = newest.get().certificate();
-    }
-
-    @Override
-    public synchronized MutualTls get() {
-      if (isDue(current)) {
-        Proof proof = newest.get().proof();
-        current = freshCertificate(proof).orElseGet(() -> renew(proof));
-      }
-      return current.tls();
-    }
-
-    private KeyCertificate renew(Proof proof) {
-      if (System.nanoTime() - retryAtNanos < 0) {
-        return current;
-      }
-      try {
-        return verify(proof).certificate();
-      } catch (SkerryException e) {
-        // Not reported here: calls fail with the server's error once the certificate is rejected.
-        retryAtNanos = System.nanoTime() + RETRY_NANOS;
-        return current;
-      }
-    }
+    return issued.connect(
+        ((VerifiedLogin) newest.get()).certificate(),
+        () -> {
+          Proof proof = ((VerifiedLogin) newest.get()).proof();
+          Optional<Certificate> fresh = freshCertificate(proof);
+          return fresh.isPresent() ? fresh.get() : verify(proof).certificate();
+        });
   }
 
   @Override

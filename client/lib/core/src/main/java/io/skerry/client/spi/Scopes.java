@@ -52,8 +52,13 @@ public final class Scopes {
     }
     keep(files, target);
     String namespace = RemotePath.parse(target).namespace();
-    return new TokenScope(
-        readOnly, namespace, status.inode() == InodeId.ROOT.value() ? 0 : status.inode());
+    return status.inode() == InodeId.ROOT.value()
+        ? new TokenScope(readOnly, namespace)
+        : new TokenScope(readOnly, namespace, status.inode(), abbreviate(target));
+  }
+
+  private static String abbreviate(String path) {
+    return path.replaceFirst("(?s)^.{4,}(.{500})$", "...$1");
   }
 
   private static boolean isBelowRoot(String target) {

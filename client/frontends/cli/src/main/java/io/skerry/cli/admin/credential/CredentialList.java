@@ -60,7 +60,7 @@ public abstract class CredentialList extends Subcommand {
           it.user(),
           it.created(),
           devices ? it.role() : expiry(it),
-          it.scope(),
+          it.scope().describe(),
           devices && it.current() ? (it.note() + " (this device)").strip() : it.note());
     }
     table.print(terminal());

@@ -41,15 +41,6 @@ public final class CredentialOptions {
     return AdminRunner.run(
         context,
         directory.stream().toList(),
-        skerry -> {
-          TokenScope scope = Scopes.of(skerry.files(), text, readOnly);
-          // A scope has only the directory's inode ID, which means little in a listing.
-          boolean describe = note.isEmpty() && scope.directory() != 0;
-          action.run(skerry.cluster(), describe ? abbreviate(text) : note, scope);
-        });
-  }
-
-  private static String abbreviate(String path) {
-    return path.replaceAll("\\p{Cc}", "?").replaceFirst("^.{4,}(.{96})$", "...$1");
+        skerry -> action.run(skerry.cluster(), note, Scopes.of(skerry.files(), text, readOnly)));
   }
 }

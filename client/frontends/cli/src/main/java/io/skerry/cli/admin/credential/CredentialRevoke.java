@@ -5,6 +5,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialRevocation;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,6 +46,12 @@ public abstract class CredentialRevoke extends AdminCommand {
     }
     for (CredentialStatus device : result.invitedDevices()) {
       terminal().note(describe(device) + " joined by its invitation and remains valid");
+    }
+    if (result.revoked().stream().anyMatch(it -> it.role() == Role.GATEWAY)) {
+      terminal()
+          .error(
+              "warning: if this gateway was compromised, also revoke the S3 keys, browser sessions"
+                  + " and links that were used through it; they still work at other gateways");
     }
   }
 

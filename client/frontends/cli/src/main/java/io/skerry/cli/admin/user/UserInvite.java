@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,10 +18,10 @@ import picocli.CommandLine.Parameters;
 /// Creates a user, missing groups and a join token. Can be repeated after any failure.
 @Command(
     name = "invite",
-    header = "Invite a colleague: print the command with which one device joins.",
+    header = "Invite a colleague: print a command for one device and a link for a browser.",
     description =
         "Creates the user and the groups if they do not exist. For an existing user, adds the"
-            + " groups and invites another device. The line works once and for anyone who has it,"
+            + " groups and invites another device. One of the two works, once, for anyone who has it,"
             + " so send it privately; skerry user revoke cancels it.",
     footer = {
       "  skerry --as admin user invite carol --groups team",
@@ -31,7 +32,12 @@ public final class UserInvite extends Subcommand {
   private static final Duration MAX_TTL = Duration.ofDays(30);
 
   private record Result(
-      String user, List<String> groups, String command, String token, Instant expires) {}
+      String user,
+      List<String> groups,
+      String command,
+      String token,
+      Optional<String> link,
+      Instant expires) {}
 
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
@@ -88,10 +94,14 @@ public final class UserInvite extends Subcommand {
     Instant expiry = invitation.expires();
     String command = "skerry join " + token;
     if (json) {
-      terminal().json(new Result(name, invitation.user().groups(), command, token, expiry));
+      terminal()
+          .json(
+              new Result(
+                  name, invitation.user().groups(), command, token, invitation.link(), expiry));
     } else {
       terminal().note("send this line privately to " + name + "; it works once, until " + expiry);
       printLine(command);
+      invitation.link().ifPresent(it -> terminal().note("or, for a browser, this link: " + it));
     }
   }
 }

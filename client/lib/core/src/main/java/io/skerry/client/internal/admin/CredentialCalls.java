@@ -11,6 +11,8 @@ import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
 import io.skerry.proto.rpc.CredentialServiceGrpc;
+import io.skerry.proto.rpc.FindConsoleReply;
+import io.skerry.proto.rpc.FindConsoleRequest;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
 import io.skerry.proto.rpc.PrepareBucketsRequest;
@@ -57,6 +59,14 @@ final class CredentialCalls implements Credentials {
     calls.queryCluster(
         CredentialServiceGrpc.getPrepareBucketsMethod(),
         PrepareBucketsRequest.getDefaultInstance());
+  }
+
+  @Override
+  public Optional<String> consoleUrl() throws SkerryException {
+    FindConsoleReply reply =
+        calls.queryCluster(
+            CredentialServiceGrpc.getFindConsoleMethod(), FindConsoleRequest.getDefaultInstance());
+    return Optional.of(reply.getUrl()).filter(it -> !it.isEmpty());
   }
 
   private CreateCredentialReply create(

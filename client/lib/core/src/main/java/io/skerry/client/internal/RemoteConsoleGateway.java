@@ -1,0 +1,100 @@
+package io.skerry.client.internal;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.ConsoleGateway;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.GatewayCertificates.Certificate;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.AuthenticateBrowserRequest;
+import io.skerry.proto.rpc.CreateSessionRequest;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
+import io.skerry.proto.rpc.RegisterGatewayRequest;
+import io.skerry.proto.rpc.SignOutRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.PeerIdentity;
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/// Implements [ConsoleGateway] with requests to the leader of the root group.
+final class RemoteConsoleGateway implements ConsoleGateway {
+  private static final int SECRET_BYTES = 32;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final MetadataCalls calls;
+  private final GatewayCertificates issued;
+
+  RemoteConsoleGateway(MetadataCalls calls, GatewayCertificates issued) {
+    this.calls = calls;
+    this.issued = issued;
+  }
+
+  @Override
+  public void register(String url) throws SkerryException {
+    var request = RegisterGatewayRequest.newBuilder().setEndpoint(url).setConsole(true).build();
+    calls.queryCluster(GatewayServiceGrpc.getRegisterGatewayMethod(), request);
+  }
+
+  @Override
+  public String signIn(String joinToken, String note) throws SkerryException {
+    ByteString secret = newSecret();
+    var request = CreateSessionRequest.newBuilder().setSecret(secret).setNote(note);
+    try {
+      request.setTokenSecret(decode(JoinToken.parse(joinToken).secret()));
+    } catch (IllegalArgumentException e) {
+      throw new SkerryException(ErrorCode.TOKEN_REFUSED, "", "This sign-in link is incomplete", e);
+    }
+    calls.queryCluster(GatewayServiceGrpc.getCreateSessionMethod(), request.build());
+    return encode(secret);
+  }
+
+  @Override
+  public Visitor connect(String secret) throws SkerryException {
+    var request =
+        AuthenticateBrowserRequest.newBuilder()
+            .setSecret(sessionSecret(secret))
+            .setPublicKey(issued.publicKey())
+            .build();
+    Certificate first = authenticate(request);
+    return new Visitor(
+        issued.connect(first, () -> authenticate(request)),
+        PeerIdentity.of(first.tls().chain().get(0)).orElseThrow());
+  }
+
+  private Certificate authenticate(AuthenticateBrowserRequest request) throws SkerryException {
+    String trustId = issued.trustId();
+    return issued.parse(
+        calls
+            .queryCluster(GatewayServiceGrpc.getAuthenticateBrowserMethod(), request)
+            .getCertificate(),
+        trustId);
+  }
+
+  @Override
+  public void signOut(String secret) throws SkerryException {
+    var request = SignOutRequest.newBuilder().setSecret(sessionSecret(secret)).build();
+    calls.queryCluster(GatewayServiceGrpc.getSignOutMethod(), request);
+  }
+
+  private static ByteString newSecret() {
+    byte[] secret = new byte[SECRET_BYTES];
+    RANDOM.nextBytes(secret);
+    return ByteString.copyFrom(secret);
+  }
+
+  private static ByteString sessionSecret(String text) throws SkerryException {
+    // The last character has two unused bits, which would give a secret several spellings.
+    if (!text.matches("[\\w-]{43}") || !encode(decode(text)).equals(text)) {
+      throw new SkerryException(ErrorCode.NOT_FOUND, "", "not the secret of a browser session");
+    }
+    return decode(text);
+  }
+
+  private static String encode(ByteString secret) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(secret.toByteArray());
+  }
+
+  private static ByteString decode(String text) {
+    return ByteString.copyFrom(Base64.getUrlDecoder().decode(text));
+  }
+}

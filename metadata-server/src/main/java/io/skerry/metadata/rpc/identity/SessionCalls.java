@@ -1,0 +1,107 @@
+package io.skerry.metadata.rpc.identity;
+
+import com.google.protobuf.ByteString;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.identity.BrowserSessions;
+import io.skerry.metadata.command.identity.CreateSession;
+import io.skerry.metadata.command.identity.EndBrowserSession;
+import io.skerry.metadata.command.identity.ExtendSession;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.AuthenticateBrowserReply;
+import io.skerry.proto.rpc.AuthenticateBrowserRequest;
+import io.skerry.proto.rpc.CreateSessionReply;
+import io.skerry.proto.rpc.CreateSessionRequest;
+import io.skerry.proto.rpc.SignOutReply;
+import io.skerry.proto.rpc.SignOutRequest;
+import io.skerry.proto.types.CredentialKind;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/// Creates, verifies and ends browser sessions for a shared console (ADR 0051). Retries are safe.
+final class SessionCalls {
+  private static final int SECRET_BYTES = 32;
+
+  private final RequestResolver resolver;
+  private final Mutations mutations;
+  private final GatewayCertificateIssuer issuer;
+
+  SessionCalls(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.issuer = new GatewayCertificateIssuer(shared, servers);
+  }
+
+  CreateSessionReply create(CreateSessionRequest request) {
+    var _ = resolver.root();
+    var _ = resolver.caller();
+    String hash = hash(request.getSecret());
+    submit(
+        new CreateSession(
+            JoinHandlers.sha256(request.getTokenSecret().toByteArray()),
+            hash,
+            mutations.nowMillis(),
+            request.getNote()));
+    find(resolver.linearizableSnapshot(), hash).ifPresent(it -> audit("SignIn", it));
+    return CreateSessionReply.getDefaultInstance();
+  }
+
+  AuthenticateBrowserReply authenticate(AuthenticateBrowserRequest request) {
+    var _ = resolver.root();
+    long now = mutations.nowMillis();
+    RootGroupSnapshot rows = resolver.linearizableSnapshot();
+    var _ = resolver.caller();
+    Credential session =
+        find(rows, hash(request.getSecret()))
+            .filter(it -> it.isValidAt(now))
+            .orElseThrow(() -> RpcException.notFound("the browser session has ended"));
+    if (BrowserSessions.isExtensionDue(session, now)) {
+      submit(new ExtendSession(session.key(), now));
+    }
+    return AuthenticateBrowserReply.newBuilder()
+        .setCertificate(issuer.issue(rows, session, request.getPublicKey(), now))
+        .build();
+  }
+
+  SignOutReply signOut(SignOutRequest request) {
+    var _ = resolver.root();
+    var _ = resolver.caller();
+    Optional<Credential> session = find(resolver.linearizableSnapshot(), hash(request.getSecret()));
+    if (session.isPresent()) {
+      submit(new EndBrowserSession(session.get().key(), mutations.nowMillis()));
+      audit("SignOut", session.get());
+    }
+    return SignOutReply.getDefaultInstance();
+  }
+
+  private void submit(Command command) {
+    mutations.submitWithoutSession(resolver.root(), Caller.SERVICE, command);
+  }
+
+  /// Returns the hash of a session's secret, as [Credential.Session] holds it.
+  static String hash(ByteString secret) {
+    if (secret.size() != SECRET_BYTES) {
+      throw RpcException.invalid("the session secret has an invalid length");
+    }
+    return HexFormat.of().formatHex(JoinHandlers.sha256(secret.toByteArray()));
+  }
+
+  private static Optional<Credential> find(RootGroupSnapshot rows, String hash) {
+    return rows.credential(CredentialKind.SESSION, Credential.idOf(hash))
+        .filter(it -> it.detail().equals(new Credential.Session(hash)));
+  }
+
+  static void audit(String action, Credential session) {
+    Audit.record(
+        session.role().label() + '/' + session.name(),
+        action + ' ' + session.kind().label() + '/' + session.id(),
+        "done");
+  }
+}
