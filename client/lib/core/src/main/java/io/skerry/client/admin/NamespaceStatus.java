@@ -6,9 +6,10 @@ import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /// The settings and state of a namespace.
 ///
@@ -50,11 +51,15 @@ public record NamespaceStatus(
     return settings.get(setting);
   }
 
-  /// Returns whether a user is the permanent owner, or has the owner role directly or by a group.
-  public boolean isOwnedBy(UserAccount user) {
-    Stream<String> groups = Stream.concat(Stream.of(user.group()), user.groups().stream());
-    return owner.equals(user.name())
-        || Stream.concat(Stream.of("user:" + user.name()), groups.map(it -> "group:" + it))
-            .anyMatch(grantee -> roles.get(grantee) == NamespaceRole.OWNER);
+  /// Returns the role that a user has throughout the namespace, without shares. The result is
+  /// advisory, and disregards the scope of a credential.
+  public NamespaceRole roleOf(UserAccount user) {
+    if (user.role().equals(Optional.of(Role.ADMIN)) || user.name().equals(owner)) {
+      return NamespaceRole.OWNER;
+    }
+    return roles.entrySet().stream()
+        .filter(it -> user.isIncludedIn(it.getKey()))
+        .map(Map.Entry::getValue)
+        .reduce(NamespaceRole.NONE, NamespaceRole::max);
   }
 }

@@ -30,4 +30,11 @@ public record UserAccount(
   public boolean isMemberOf(String groupName) {
     return group.equals(groupName) || groups.contains(groupName);
   }
+
+  /// Returns whether `everybody`, `user:NAME` or `group:NAME` includes this user.
+  public boolean isIncludedIn(String grantee) {
+    return grantee.equals("everybody")
+        || grantee.equals("user:" + name)
+        || (grantee.startsWith("group:") && isMemberOf(grantee.substring("group:".length())));
+  }
 }

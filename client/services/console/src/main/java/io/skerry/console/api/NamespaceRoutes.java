@@ -81,7 +81,7 @@ public final class NamespaceRoutes {
 
   private List<NamespaceStatus> owned() throws IOException {
     UserAccount user = cluster.whoAmI();
-    return list().stream().filter(it -> it.isOwnedBy(user)).toList();
+    return list().stream().filter(it -> it.roleOf(user) == NamespaceRole.OWNER).toList();
   }
 
   private static List<Setting> settings() {

@@ -15,7 +15,9 @@ public final class FileRoutes implements AutoCloseable {
 
   /// Adds the endpoints.
   public void register(Routes routes) {
+    new AccessRoutes(skerry).register(routes);
     new DirectoryRoutes(skerry).register(routes);
+    new ShareRoutes(skerry).register(routes);
     new TransferRoutes(skerry).register(routes);
     new TextRoutes(skerry.files()).register(routes);
     new VersionRoutes(skerry).register(routes);

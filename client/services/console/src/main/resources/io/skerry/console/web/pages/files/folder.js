@@ -11,6 +11,7 @@ import { downloadFile, Pager, RowAction } from './controls.js';
 import { EntryName, Name, printable } from './names.js';
 import { link, locate } from './paths.js';
 import { previewRestore } from './restore.js';
+import { share } from './sharing.js';
 import { enqueue, onUploaded } from './uploads.js';
 
 const isFolder = (entry) => entry.type === 'directory';
@@ -68,6 +69,7 @@ function Actions({ entry, snapshot, reload }) {
   return [
     download,
     regular && action('clock', 'Version history of', () => navigate('files', { path, view: 'history' })),
+    action('users', 'Share', () => share(entry)),
     action('edit', 'Rename', () => rename(entry, reload)),
     action('trash', 'Delete', () => remove(entry, reload).catch(toastError)),
   ];

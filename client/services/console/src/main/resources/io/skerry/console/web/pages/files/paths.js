@@ -4,6 +4,9 @@ export const link = (path, params) => href('files', { path, ...params });
 
 export const parentOf = (path) => path.slice(0, path.lastIndexOf('/'));
 
+/** Returns whether a path is `folder` or lies below it. */
+export const isWithin = (path, folder) => `${path}/`.startsWith(`${folder}/`);
+
 /** Splits a path. For one inside a snapshot, `livePath` is its counterpart among the current files. */
 export function locate(text) {
   const names = text.split('/').filter(Boolean);
