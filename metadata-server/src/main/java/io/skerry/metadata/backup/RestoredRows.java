@@ -111,9 +111,11 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
         ClusterIdentity.OrphanPolicy.RETAIN);
   }
 
-  /// Like users, devices and S3 keys return as they were. Access tokens are easy to replace.
+  /// Like users, devices and S3 keys return as they were. Access tokens are easy to replace, and a
+  /// share link that was revoked after the backup must not publish files again.
   private static boolean isLongLived(Row credential) {
-    return ((Credential) credential).kind() != CredentialKind.TOKEN;
+    CredentialKind kind = ((Credential) credential).kind();
+    return kind != CredentialKind.TOKEN && kind != CredentialKind.LINK;
   }
 
   private static Inode withShiftedVersion(Inode inode) {

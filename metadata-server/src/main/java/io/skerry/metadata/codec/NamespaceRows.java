@@ -131,6 +131,7 @@ final class NamespaceRows {
         .setDefaultRole(roles.defaultRole().number())
         .addAllUsers(rows(roles.users()))
         .addAllGroups(rows(roles.groups()))
+        .setLinksForbidden(!roles.linksAllowed())
         .addAllShares(roles.shares().stream().map(NamespaceRows::row).toList())
         .build();
   }
@@ -146,7 +147,8 @@ final class NamespaceRows {
         role(r.getDefaultRole()),
         byId(r.getUsersList()),
         byId(r.getGroupsList()),
-        r.getSharesList().stream().map(NamespaceRows::share).toList());
+        r.getSharesList().stream().map(NamespaceRows::share).toList(),
+        !r.getLinksForbidden());
   }
 
   private static ShareRow row(Share share) {

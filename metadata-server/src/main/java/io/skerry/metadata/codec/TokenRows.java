@@ -15,9 +15,11 @@ import io.skerry.proto.stored.IssuedCredentialRow;
 import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /// Converts the rows of join tokens and credentials to and from protobuf.
 final class TokenRows {
@@ -65,6 +67,7 @@ final class TokenRows {
                   .setEndpoint(device.endpoint())
                   .setConsoleUrl(device.consoleUrl())
                   .setRegisteredAtMillis(device.registeredAtMillis());
+          case Credential.Link link -> fields(link);
           case Credential.Session session ->
               CredentialRow.newBuilder().setSecret(ByteString.fromHex(session.hash()));
           case Credential.S3Key key ->
@@ -114,6 +117,7 @@ final class TokenRows {
               new Credential.AccessToken(HexFormat.of().formatHex(secret), r.getKeyVersion());
           case DEVICE ->
               new Credential.Device(r.getEndpoint(), r.getConsoleUrl(), r.getRegisteredAtMillis());
+          case LINK -> link(r);
           case SESSION -> new Credential.Session(HexFormat.of().formatHex(secret));
           case S3_KEY -> new Credential.S3Key(new WrappedKey(r.getKeyVersion(), secret));
         };
@@ -125,6 +129,31 @@ final class TokenRows {
         r.getExpiresAtMillis(),
         terms(r.getTerms()),
         detail);
+  }
+
+  private static CredentialRow.Builder fields(Credential.Link link) {
+    CredentialRow.Builder row =
+        CredentialRow.newBuilder()
+            .setSecret(ByteString.fromHex(link.hash()))
+            .setFileName(link.file().map(Name::value).orElse(""));
+    link.password()
+        .ifPresent(
+            it ->
+                row.setPasswordSalt(ByteString.fromHex(it.salt()))
+                    .setPasswordHash(ByteString.fromHex(it.hash())));
+    return row;
+  }
+
+  private static Credential.Link link(CredentialRow r) {
+    HexFormat hex = HexFormat.of();
+    var password =
+        new Credential.Link.Password(
+            hex.formatHex(r.getPasswordSalt().toByteArray()),
+            hex.formatHex(r.getPasswordHash().toByteArray()));
+    return new Credential.Link(
+        hex.formatHex(r.getSecret().toByteArray()),
+        Optional.of(r.getFileName()).filter(it -> !it.isEmpty()).map(Name::new),
+        Optional.of(password).filter(it -> !it.hash().isEmpty()));
   }
 
   static Row revoked(RevokedCredentialRow r) {

@@ -37,6 +37,7 @@ import io.skerry.proto.types.SiteReplicas;
 import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.security.TrustBundle;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ public final class RootGroupSnapshot {
   private final List<Token> mirrorTokens;
   private final Map<String, Credential> credentials = new HashMap<>();
   private final List<Credential> gateways;
+  private final Map<String, List<Credential>> linksByNamespace = new HashMap<>();
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
@@ -140,6 +142,12 @@ public final class RootGroupSnapshot {
     devices.forEach(row -> credentials.put(row.id(), row));
     for (CredentialKind kind : List.of(CredentialKind.S3_KEY, CredentialKind.SESSION)) {
       all(state, Credential.of(kind)).forEach(row -> credentials.put(row.id(), row));
+    }
+    for (Credential link : all(state, Credential.of(CredentialKind.LINK))) {
+      credentials.put(link.id(), link);
+      linksByNamespace
+          .computeIfAbsent(link.terms().scope().namespace(), _ -> new ArrayList<>())
+          .add(link);
     }
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
@@ -231,6 +239,22 @@ public final class RootGroupSnapshot {
   /// Returns the S3 URL that a gateway registered most recently, or an empty string.
   public String gatewayEndpoint() {
     return newestUrl(Credential.Device::endpoint);
+  }
+
+  /// Returns the share links into a namespace, including expired ones.
+  public List<Credential> links(String namespace) {
+    return Collections.unmodifiableList(linksByNamespace.getOrDefault(namespace, List.of()));
+  }
+
+  /// Returns a share link, unless it has expired or its namespace forbids links.
+  public Optional<Credential> usableLink(String id, long nowMillis) {
+    return credential(CredentialKind.LINK, id)
+        .filter(link -> link.isValidAt(nowMillis))
+        .filter(
+            link ->
+                namespace(link.terms().scope().namespace())
+                    .filter(it -> it.roles().linksAllowed())
+                    .isPresent());
   }
 
   /// Like [#gatewayEndpoint], for the shared console. The URL does not end with a slash.

@@ -91,6 +91,8 @@ public final class BackgroundTasks {
     runner.every(SECOND, "node leases", monitor::expire);
     runner.every(HALF_SECOND, "placement", monitor::plan);
     runner.every(HALF_SECOND, "repair", repair::repair);
+    runner.every(
+        LinkMonitor.INTERVAL, "share links", new LinkMonitor(groups, rootCache, clock)::step);
     runner.every(SECOND, "stripes", new StripeMonitor(groups, rootCache)::step);
     triggerOnChange(groups.root(), runner.onTrigger("metadata servers", peers::step));
     material.ifPresent(

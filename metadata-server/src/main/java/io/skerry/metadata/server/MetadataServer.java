@@ -86,6 +86,7 @@ import io.skerry.metadata.rpc.identity.CredentialHandlers;
 import io.skerry.metadata.rpc.identity.EnrollmentCalls;
 import io.skerry.metadata.rpc.identity.GatewayHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
+import io.skerry.metadata.rpc.identity.LinkHandlers;
 import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.rpc.node.MembershipHandlers;
@@ -331,6 +332,7 @@ public final class MetadataServer implements AutoCloseable {
         new SnapshotHandlers(shared).bindService(),
         new TrashHandlers(shared).bindService(),
         new ShareHandlers(shared).bindService(),
+        new LinkHandlers(shared).bindService(),
         new VersionHandlers(shared).bindService(),
         new ObjectHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),

@@ -84,7 +84,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       StreamLimiter.Permit entry =
           (origin.isPresent() ? proxy.reads() : context.reads())
               .acquire(
-                  authorized.capability().principal(),
+                  authorized.capability().principal() + certificate.limitSuffix(),
                   context.onWorker(() -> onAdmitted(authorized.key(), origin, request)),
                   context.onWorker(() -> rejectBusy(origin)));
       permit = Optional.of(entry);

@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.PeerIdentity;
+import java.time.Instant;
 
 /// The calls of a shared console, whose client has the gateway role. The role has no file access:
 /// it exchanges the secrets that browsers present for clients that act as their users (ADR 0051).
@@ -26,6 +27,26 @@ public interface ConsoleGateway {
 
   /// Ends a session, if it has not ended yet.
   void signOut(String secret) throws SkerryException;
+
+  /// Checks the password of a share link.
+  ///
+  /// @param secret the last component of the link's URL
+  /// @return what the visitor presents to [#openLink] instead of the secret
+  /// @throws SkerryException TOKEN_REFUSED if the password is wrong; QUOTA_EXCEEDED after too many
+  ///   wrong ones; NOT_FOUND as for [#openLink]
+  String unlockLink(String secret, String password) throws SkerryException;
+
+  /// Like [#connect], for the visitors of a share link. The client can only stat, list and read.
+  ///
+  /// @param token the link's secret, or the result of [#unlockLink]
+  /// @throws SkerryException TOKEN_REFUSED if the link needs a password; NOT_FOUND if it is
+  ///   unknown, revoked or expired, or its namespace forbids links
+  OpenLink openLink(String token) throws SkerryException;
+
+  /// The client of a share link's visitors.
+  ///
+  /// @param path the file or directory as that client names it, which hides its real location
+  record OpenLink(Skerry client, String path, Instant expires) {}
 
   /// A browser's client, and the user and role with which it acts.
   record Visitor(Skerry client, PeerIdentity identity) {}

@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.NamespaceRole;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -32,6 +33,28 @@ public interface Shares {
   /// Lists the shares at, above and below a path, sorted by path. `/` selects all namespaces. Users
   /// who do not own a namespace see only the shares of directories that they can reach.
   List<ShareStatus> list(String path) throws SkerryException;
+
+  /// Creates a link with which anybody can read a file or a directory tree in the shared console.
+  /// It never allows more than the caller may do at that time, as an ordinary user. Revoke it with
+  /// `Credentials.revoke`.
+  ///
+  /// A directory's link follows it when it is moved. A file's link refers to the name in its
+  /// directory, so it serves new content too. A link is revoked once its target has been missing
+  /// for 20 to 40 seconds.
+  ///
+  /// @param ttl at most 365 days; zero for seven days
+  /// @param password 8 to 256 characters; empty for none
+  /// @param note a description shown in listings
+  /// @throws SkerryException NOT_PERMITTED if the namespace forbids links, or unless the caller
+  ///   owns the namespace, or is a writer and owns the target or a directory above it; NOT_FOUND if
+  ///   there is no shared console
+  NewLink createLink(String path, Duration ttl, String password, String note)
+      throws SkerryException;
+
+  /// Lists the valid links at, above and below a path, sorted by path. `/` selects all namespaces.
+  /// Users see their own, those into namespaces that they own, and those in directories that they
+  /// can list.
+  List<LinkStatus> links(String path) throws SkerryException;
 
   /// Restores the entries of the enclosing shares in the ACLs of one of the caller's files, after a
   /// copying tool has replaced them. Does nothing outside a shared directory.

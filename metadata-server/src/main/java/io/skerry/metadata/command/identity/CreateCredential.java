@@ -7,6 +7,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;
@@ -16,8 +17,9 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Stores a new access token or S3 key and deletes the user's expired ones. Only administrators may
-/// create them for other users. Outcome: a token's MAC secret version, or a key's number.
+/// Stores a new access token, S3 key or share link and deletes the user's expired ones. Only
+/// administrators may create them for other users. Outcome: a token's MAC secret version, or a
+/// key's number.
 public record CreateCredential(Caller caller, Credential credential) implements ClientCommand {
   /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
   /// for a week.
@@ -25,6 +27,9 @@ public record CreateCredential(Caller caller, Credential credential) implements 
 
   /// Lower, because every metadata server holds all keys in memory.
   static final int MAX_S3_KEYS = 1_000;
+
+  /// Links are in memory too, and the root leader checks their targets periodically.
+  static final int MAX_LINKS = 500;
 
   @Override
   public CommandProperties properties() {
@@ -47,13 +52,17 @@ public record CreateCredential(Caller caller, Credential credential) implements 
     long result =
         switch (credential.detail()) {
           case Credential.AccessToken token -> {
-            requireBelowLimit(state, MAX_TOKENS, "token");
+            requireBelowLimit(state, MAX_TOKENS, "token list");
             MacSecrets.requireNotRetired(state, token.macVersion());
             yield token.macVersion();
           }
           case Credential.S3Key key -> {
-            requireBelowLimit(state, MAX_S3_KEYS, "s3 key");
+            requireBelowLimit(state, MAX_S3_KEYS, "s3 key list");
             MasterKeys.requireCurrent(state, key.secret());
+            yield credential.number();
+          }
+          case Credential.Link _ -> {
+            requireNewLink(state);
             yield credential.number();
           }
           case Credential.Device _, Credential.Session _ ->
@@ -61,6 +70,18 @@ public record CreateCredential(Caller caller, Credential credential) implements 
         };
     state.put(credential);
     return Outcome.done(result);
+  }
+
+  private void requireNewLink(Overlay state) throws RejectedException {
+    Namespace namespace = CredentialRules.namespaceOf(state, credential);
+    if (!namespace.roles().linksAllowed()) {
+      throw RejectedException.notPermitted(
+          "The setting links=forbidden of /" + namespace.name() + " does not allow share links");
+    }
+    if (state.get(credential.key()).isPresent()) {
+      throw RejectedException.alreadyExists("This link exists already");
+    }
+    requireBelowLimit(state, MAX_LINKS, "share links");
   }
 
   private void requireBelowLimit(Overlay state, int limit, String command)
@@ -77,7 +98,7 @@ public record CreateCredential(Caller caller, Credential credential) implements 
     if (valid >= limit) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
-          "%s has %d %ss, which is the limit; revoke some (see skerry %s list) or use a shorter TTL"
+          "%s has %d %ss, which is the limit; revoke some (see skerry %s) or use a shorter TTL"
               .formatted(credential.name(), valid, credential.kind().noun(), command));
     }
   }

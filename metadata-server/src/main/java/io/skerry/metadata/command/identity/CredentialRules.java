@@ -67,6 +67,15 @@ public final class CredentialRules {
     }
   }
 
+  /// Returns the namespace to which a credential is limited.
+  static Namespace namespaceOf(Overlay state, Credential credential) throws RejectedException {
+    String name = credential.terms().scope().namespace();
+    return state.scanAll(Namespace.all()).stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> RejectedException.notFound("No such namespace: " + name));
+  }
+
   /// Returns the caller's device, if it has one. Fails if that was revoked during the request, so
   /// that nothing escapes a revocation and two administrators cannot revoke each other.
   static Optional<Credential> requireDevice(Overlay state, Caller caller, String id)

@@ -67,7 +67,9 @@ public record RevokeCredential(
                 () ->
                     RejectedException.notFound(
                         "No credential of this kind that you may revoke has this ID"));
-    if (!caller.principal().equals(credential.role().label() + '/' + credential.name())) {
+    if (!caller.principal().equals(credential.role().label() + '/' + credential.name())
+        && !(credential.kind() == CredentialKind.LINK
+            && Permissions.ownsLinksOf(caller, CredentialRules.namespaceOf(state, credential)))) {
       Permissions.requireSuperuser(caller);
     }
     var _ = CredentialRules.requireDevice(state, caller, callerDevice);

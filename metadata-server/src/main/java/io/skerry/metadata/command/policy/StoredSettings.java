@@ -10,6 +10,7 @@ import static io.skerry.proto.settings.NamespaceSetting.HISTORY_ROWS;
 import static io.skerry.proto.settings.NamespaceSetting.INLINE_THRESHOLD;
 import static io.skerry.proto.settings.NamespaceSetting.KEEP_LOCAL;
 import static io.skerry.proto.settings.NamespaceSetting.LEADER_SITE;
+import static io.skerry.proto.settings.NamespaceSetting.LINKS;
 import static io.skerry.proto.settings.NamespaceSetting.MIN_REPLICAS;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_INODES;
@@ -69,6 +70,7 @@ public final class StoredSettings {
         .with(VERSIONS_MAX_AGE, Duration.ofSeconds(row.versions().maxAgeSeconds()))
         .with(HISTORY_BYTES, row.history().maxBytes())
         .with(HISTORY_ROWS, row.history().maxRows())
+        .with(LINKS, row.roles().linksAllowed())
         .with(LEADER_SITE, Optional.of(row.leaderSite()).filter(it -> !it.isEmpty()))
         .with(VOTERS, group.voters());
   }
@@ -101,6 +103,7 @@ public final class StoredSettings {
                 settings.get(HISTORY_ROWS)))
         .withVersions(
             new VersionPolicy(settings.get(VERSIONS), settings.get(VERSIONS_MAX_AGE).toSeconds()))
+        .withRoles(row.roles().withLinksAllowed(settings.get(LINKS)))
         .withLeaderSite(settings.get(LEADER_SITE).orElse(""));
   }
 }

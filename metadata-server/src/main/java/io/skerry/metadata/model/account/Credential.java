@@ -7,10 +7,12 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /// A means of authenticating as a user or a gateway, which can be revoked singly (ADR 0049). Its ID
 /// is in every certificate issued for it. Using a credential does not modify this row.
@@ -57,6 +59,17 @@ public record Credential(
   /// @param hash SHA-256 of the secret, in hex
   public record Session(String hash) implements Detail {}
 
+  /// A share link. The scope names its directory.
+  ///
+  /// @param hash SHA-256 of the secret, in hex
+  /// @param file the only accessible name in that directory; empty for the whole tree
+  public record Link(String hash, Optional<Name> file, Optional<Password> password)
+      implements Detail {
+    /// @param salt in hex
+    /// @param hash SHA-256 of the stretched password, in hex
+    public record Password(String salt, String hash) {}
+  }
+
   /// An S3 key.
   ///
   /// @param secret wrapped by the master key, because verifying a signature needs the secret itself
@@ -89,6 +102,7 @@ public record Credential(
       case AccessToken _ -> CredentialKind.TOKEN;
       case Device _ -> CredentialKind.DEVICE;
       case S3Key _ -> CredentialKind.S3_KEY;
+      case Link _ -> CredentialKind.LINK;
       case Session _ -> CredentialKind.SESSION;
     };
   }
@@ -105,6 +119,11 @@ public record Credential(
   /// Returns the secret of an S3 key; must not be called for other kinds.
   public WrappedKey wrappedSecret() {
     return ((S3Key) detail).secret();
+  }
+
+  /// Returns the fields of a share link; must not be called for other kinds.
+  public Link link() {
+    return (Link) detail;
   }
 
   public Credential expiringAt(long millis) {

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 /// @param users roles by uid
 /// @param groups roles by gid
 /// @param shares the grants that are limited to a directory, in the order of their creation
+/// @param linksAllowed whether share links may give access to people without an account
 public record Roles(
     NamespaceRole defaultRole,
     SortedMap<Integer, NamespaceRole> users,
     SortedMap<Integer, NamespaceRole> groups,
-    List<Share> shares) {
+    List<Share> shares,
+    boolean linksAllowed) {
   /// No restrictions beyond modes and ACLs.
   public static final Roles OPEN =
       new Roles(NamespaceRole.WRITER, new TreeMap<>(), new TreeMap<>());
@@ -35,11 +37,15 @@ public record Roles(
       NamespaceRole defaultRole,
       SortedMap<Integer, NamespaceRole> users,
       SortedMap<Integer, NamespaceRole> groups) {
-    this(defaultRole, users, groups, List.of());
+    this(defaultRole, users, groups, List.of(), /* linksAllowed= */ true);
   }
 
   public Roles withShares(List<Share> changed) {
-    return new Roles(defaultRole, users, groups, changed);
+    return new Roles(defaultRole, users, groups, changed, linksAllowed);
+  }
+
+  public Roles withLinksAllowed(boolean allowed) {
+    return new Roles(defaultRole, users, groups, shares, allowed);
   }
 
   /// Returns a copy without the role and the shares of a user or user group.
@@ -58,15 +64,15 @@ public record Roles(
   }
 
   public Roles withDefaultRole(NamespaceRole role) {
-    return new Roles(role, users, groups, shares);
+    return new Roles(role, users, groups, shares, linksAllowed);
   }
 
   public Roles withUser(int uid, NamespaceRole role) {
-    return new Roles(defaultRole, with(users, uid, role), groups, shares);
+    return new Roles(defaultRole, with(users, uid, role), groups, shares, linksAllowed);
   }
 
   public Roles withGroup(int gid, NamespaceRole role) {
-    return new Roles(defaultRole, users, with(groups, gid, role), shares);
+    return new Roles(defaultRole, users, with(groups, gid, role), shares, linksAllowed);
   }
 
   private static SortedMap<Integer, NamespaceRole> with(

@@ -18,7 +18,7 @@ public final class PerUserRateLimiter {
 
   /// Takes a token if there is one.
   ///
-  /// @param user an existing user; buckets are never removed
+  /// @param user an existing user; only [#release] removes buckets
   /// @param nowNanos a monotonic time
   public boolean tryAcquire(String user, long nowNanos) {
     return tryAcquire(user, 1, nowNanos);
@@ -33,5 +33,11 @@ public final class PerUserRateLimiter {
     }
     fullAtNanos.put(user, nowNanos + untilFull);
     return true;
+  }
+
+  /// Returns a token that was taken, and forgets the buckets that are full.
+  public synchronized void release(String user, long nowNanos) {
+    fullAtNanos.computeIfPresent(user, (_, fullAt) -> fullAt - refillNanos);
+    fullAtNanos.values().removeIf(fullAt -> fullAt - nowNanos <= 0);
   }
 }

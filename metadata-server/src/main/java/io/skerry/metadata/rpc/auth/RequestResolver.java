@@ -4,6 +4,7 @@ import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
@@ -15,6 +16,7 @@ import io.skerry.metadata.rules.chunk.InlineCapacity;
 import io.skerry.metadata.rules.permission.AccountNames;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.CredentialKind;
@@ -142,10 +144,29 @@ public final class RequestResolver {
             user.groups(),
             superuser,
             TokenScopeCheck.currentScope());
+    if (PeerCertificate.CURRENT.get().isLink()) {
+      return visitor(authenticated);
+    }
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
         .orElse(authenticated)
         .withNames(names);
+  }
+
+  /// The limits of a link come from its row, so they end with it or with its namespace's consent.
+  private Caller visitor(Caller creator) {
+    if (Impersonation.CLAIM.get() != null) {
+      throw new RpcException(ErrorCode.ROLE_REFUSED, "a share link cannot impersonate users");
+    }
+    String id = credential().orElseThrow().id();
+    Credential link =
+        find(rows -> rows.usableLink(id, System.currentTimeMillis()))
+            .orElseThrow(
+                () ->
+                    new RpcException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "the link was revoked or has expired, or its namespace forbids links"));
+    return creator.visitor(link.terms().scope(), new LinkScope(id, link.link().file()));
   }
 
   /// Returns the effective caller with its shares in a namespace.
@@ -258,7 +279,8 @@ public final class RequestResolver {
   }
 
   private Location locate(
-      String name, Optional<Duration> staleness, List<String> path, boolean shares) {
+      String requested, Optional<Duration> staleness, List<String> path, boolean shares) {
+    String name = TokenScopeCheck.namespaceMeant(requested);
     TokenScopeCheck.requireNamespace(name);
     Namespace namespace =
         find(rows -> rows.namespace(name))

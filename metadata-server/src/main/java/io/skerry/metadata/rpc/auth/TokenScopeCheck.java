@@ -41,6 +41,13 @@ final class TokenScopeCheck {
     return currentScope().covers(namespace);
   }
 
+  /// Returns the namespace that a request refers to. The visitor of a share link is not told its
+  /// name, and may use any.
+  static String namespaceMeant(String requested) {
+    PeerCertificate certificate = PeerCertificate.CURRENT.get();
+    return certificate != null && certificate.isLink() ? currentScope().namespace() : requested;
+  }
+
   static void requireNamespace(String name) {
     Optional<String> mirrored = mirrorNamespace();
     if (mirrored.isPresent() && !mirrored.get().equals(name)) {

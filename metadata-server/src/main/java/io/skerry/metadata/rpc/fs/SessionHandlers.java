@@ -94,7 +94,7 @@ public final class SessionHandlers implements BindableService {
     GroupReplica replica = replica(request);
     Caller caller = resolver.caller();
     BlockingPolicy.requireBlockingThread();
-    if (!mutations.leases(replica).admit(caller.principal())) {
+    if (!mutations.leases(replica).admit(Caller.principalOf(caller.sessionOwner()))) {
       throw new RpcException(ErrorCode.BUSY, "this user has too many sessions; close some clients");
     }
     GroupCalls.Applied applied =

@@ -22,6 +22,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
@@ -100,6 +101,7 @@ public final class CredentialHandlers implements BindableService {
         switch (kind(request.getKind())) {
           case TOKEN -> createToken(root, caller, user, request);
           case S3_KEY -> createS3Key(root, caller, user, request);
+          case LINK -> throw RpcException.invalid("a link is created with CreateLink");
           case DEVICE, SESSION ->
               throw RpcException.invalid("this kind of credential is created with a join token");
         };
@@ -233,7 +235,7 @@ public final class CredentialHandlers implements BindableService {
       throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token can revoke only itself");
     }
     RowRange<Credential> range =
-        caller.isAdministrator()
+        caller.isAdministrator() || isLinkIntoOwnNamespace(caller, id)
             ? Credential.of(kind)
             : Credential.of(kind, RequestResolver.identity().name());
     Optional<Credential> target =
@@ -254,6 +256,14 @@ public final class CredentialHandlers implements BindableService {
             target.map(Credential::key)));
     reply.getRevokedList().forEach(info -> audit("RevokeCredential", info));
     return reply;
+  }
+
+  private boolean isLinkIntoOwnNamespace(Caller caller, String id) {
+    RootGroupSnapshot rows = resolver.snapshot();
+    return rows.credential(CredentialKind.LINK, id)
+        .flatMap(link -> rows.namespace(link.terms().scope().namespace()))
+        .filter(namespace -> Permissions.ownsLinksOf(caller, namespace))
+        .isPresent();
   }
 
   private RevokeCredentialReply report(GroupReplica root, Credential target) {

@@ -46,6 +46,7 @@ public final class GatewayHandlers implements BindableService {
   private final Mutations mutations;
   private final S3KeyExchange exchange;
   private final SessionCalls sessions;
+  private final LinkExchange links;
 
   public GatewayHandlers(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
@@ -53,6 +54,7 @@ public final class GatewayHandlers implements BindableService {
     this.mutations = shared.mutations();
     this.exchange = new S3KeyExchange(shared, servers);
     this.sessions = new SessionCalls(shared, servers);
+    this.links = new LinkExchange(shared, servers);
   }
 
   @Override
@@ -63,6 +65,8 @@ public final class GatewayHandlers implements BindableService {
         .unary(GatewayServiceGrpc.getCreateSessionMethod(), sessions::create)
         .unary(GatewayServiceGrpc.getAuthenticateBrowserMethod(), sessions::authenticate)
         .unary(GatewayServiceGrpc.getSignOutMethod(), sessions::signOut)
+        .unary(GatewayServiceGrpc.getUnlockLinkMethod(), links::unlock)
+        .unary(GatewayServiceGrpc.getAuthenticateLinkMethod(), links::authenticate)
         .unary(GatewayServiceGrpc.getFindBucketMethod(), this::findBucket)
         .unary(GatewayServiceGrpc.getListBucketsMethod(), this::listBuckets)
         .unary(GatewayServiceGrpc.getGetBucketCorsMethod(), this::cors)

@@ -120,6 +120,20 @@ public record FileTarget(
         Optional.of(limit));
   }
 
+  /// Returns a copy whose path starts at another directory.
+  FileTarget from(InodeId directory) {
+    return new FileTarget(
+        namespace,
+        directory,
+        names,
+        follow,
+        openProof,
+        expected,
+        expectedDirectory,
+        precondition,
+        boundary);
+  }
+
   /// Returns whether an expected inode or directory, a precondition or a boundary is set.
   public boolean isPinned() {
     return expected.isPresent()

@@ -84,6 +84,17 @@ public final class PathWalk {
   /// Like [#lookUp(FileTarget)], for an operation that needs this role on the inode. NONE also
   /// finds the directories that only lead to a share or to the scope.
   public Inode lookUp(FileTarget target, NamespaceRole needed) throws RejectedException {
+    if (caller.link().isEmpty()) {
+      return find(target, needed);
+    }
+    Inode found = find(ShareLinkPaths.confine(caller, target), needed.max(NamespaceRole.READER));
+    if (ShareLinkPaths.hides(caller, found)) {
+      throw new RejectedException(ErrorCode.NOT_FOUND);
+    }
+    return found;
+  }
+
+  private Inode find(FileTarget target, NamespaceRole needed) throws RejectedException {
     Inode found;
     if (target.names().isEmpty()) {
       found = start(target, state.get(Inode.key(target.namespace(), target.base())));
@@ -138,6 +149,7 @@ public final class PathWalk {
     // A file that was moved into the scope does not bring its snapshots along.
     boolean inSnapshot = !file.id().isLive() && file.id().view() != InodeId.FILE_VERSION_VIEW;
     return history().hasRole(file, role, open)
+        && ShareLinkPaths.covers(state, caller, file)
         && (!caller.isConfined() || !inSnapshot || open || canTraverse(file, file.parent()));
   }
 
@@ -275,6 +287,9 @@ public final class PathWalk {
   /// Like `resolveSlot`, for a caller that only reads.
   public Slot findSlot(FileTarget target, ErrorCode emptyPathError, boolean followLast)
       throws RejectedException {
+    if (caller.link().isPresent()) {
+      throw Denials.ofLink();
+    }
     if (target.names().isEmpty()) {
       throw new RejectedException(emptyPathError);
     }
@@ -329,11 +344,12 @@ public final class PathWalk {
         boundary.isPresent()
             ? walkTo(boundary.get(), target)
             : start(target, state.getForTraversal(Inode.key(target.namespace(), target.base())));
+    boolean followsLinks = boundary.isEmpty() && caller.link().isEmpty();
     for (int i = boundary.isPresent() ? boundary.get().depth() : 0; i < names.size(); i++) {
       Name name = names.get(i);
       Optional<Dentry> entry = entry(current, name);
       boolean last = i == names.size() - 1;
-      if (isLink(entry) && boundary.isEmpty() && (followLast || !last)) {
+      if (isLink(entry) && followsLinks && (followLast || !last)) {
         requested = List.of(); // sharing the link's directory would not help
         return new LinkWalk(state, caller, this, names.subList(i + 1, names.size()))
             .resolve(current, entry.get(), followLast);

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.session.Session;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
+import java.util.Optional;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
 /// layer.
@@ -18,6 +19,7 @@ import java.util.List;
 /// @param scope the restrictions of the caller's credential
 /// @param grants the caller's grants in the namespace of the request
 /// @param names used only for error messages
+/// @param link present if the caller is the visitor of a share link that the user created
 public record Caller(
     String principal,
     int uid,
@@ -26,7 +28,8 @@ public record Caller(
     boolean superuser,
     TokenScope scope,
     CallerGrants grants,
-    AccountNames names) {
+    AccountNames names,
+    Optional<LinkScope> link) {
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
@@ -53,7 +56,8 @@ public record Caller(
         superuser,
         scope,
         scope.directory() == 0 ? CallerGrants.CHECKED : CallerGrants.NONE,
-        AccountNames.NUMERIC);
+        AccountNames.NUMERIC,
+        Optional.empty());
   }
 
   /// Creates a caller without a token scope.
@@ -62,8 +66,13 @@ public record Caller(
   }
 
   /// Returns the owner string for this caller's sessions and file handles. It includes the scope,
-  /// so that a restricted token cannot use those of the user's other credentials.
+  /// so that a restricted token cannot use those of the user's other credentials. The links of a
+  /// user have a [#principalOf] of their own, so that visitors do not count toward the user's
+  /// limits.
   public String sessionOwner() {
+    if (link.isPresent()) {
+      return principal + " links (" + link.get().id() + ')';
+    }
     return scope.equals(TokenScope.FULL)
         ? principal
         : principal + " (" + String.join("/", scope.parts()) + ')';
@@ -116,16 +125,41 @@ public record Caller(
   /// Returns this caller with the grants that it has in a namespace.
   public Caller in(Namespace namespace) {
     return new Caller(
-        principal, uid, gid, groups, superuser, scope, CallerGrants.of(this, namespace), names);
+        principal,
+        uid,
+        gid,
+        groups,
+        superuser,
+        scope,
+        CallerGrants.of(this, namespace),
+        names,
+        link);
   }
 
   /// Returns this caller's user with the same roles and shares, but outside the directory too.
   public Caller unconfined() {
     var everywhere = new CallerGrants(grants.userRole(), grants.shares(), 0);
-    return new Caller(principal, uid, gid, groups, superuser, TokenScope.FULL, everywhere, names);
+    return new Caller(
+        principal,
+        uid,
+        gid,
+        groups,
+        superuser,
+        TokenScope.FULL,
+        everywhere,
+        names,
+        Optional.empty());
   }
 
   public Caller withNames(AccountNames changed) {
-    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed);
+    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed, link);
+  }
+
+  /// Returns the visitor of a link that this caller's user created.
+  ///
+  /// @param limits the link's scope, which names a directory
+  public Caller visitor(TokenScope limits, LinkScope through) {
+    return new Caller(
+        principal, uid, gid, groups, false, limits, CallerGrants.NONE, names, Optional.of(through));
   }
 }

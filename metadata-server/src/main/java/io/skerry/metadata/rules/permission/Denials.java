@@ -30,8 +30,16 @@ public final class Denials {
     return new RejectedException(ErrorCode.PERMISSION_DENIED, explanation);
   }
 
+  /// Refuses the visitor of a share link, who must learn neither paths nor the names of users.
+  public static RejectedException ofLink() {
+    return denied("the link does not give access to this");
+  }
+
   /// Explains why the caller lacks the permissions in `bits` on an inode.
   public static RejectedException of(StateReader live, Caller caller, Inode inode, int bits) {
+    if (caller.link().isPresent()) {
+      return ofLink();
+    }
     StateReader state = live.forHistory();
     if (!inode.id().isLive()) {
       return denied(
@@ -152,6 +160,9 @@ public final class Denials {
   /// @param requested the requested path below the root, as far as it is known
   public static RejectedException ofRole(
       Caller caller, Namespace namespace, NamespaceRole needed, List<String> requested) {
+    if (caller.link().isPresent()) {
+      return ofLink();
+    }
     if (caller.isConfined() && caller.grants().confers(needed)) {
       return denied(
           ("the credential is limited to one directory in /%s; this is outside it, or the directory"

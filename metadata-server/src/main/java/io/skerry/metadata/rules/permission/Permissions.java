@@ -11,6 +11,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Map;
 
@@ -113,6 +114,12 @@ public final class Permissions {
   /// Returns whether the caller has at least this role throughout a namespace.
   public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
     return role(caller, namespace).includes(needed);
+  }
+
+  /// Returns whether the caller may revoke every share link into a namespace.
+  public static boolean ownsLinksOf(Caller caller, Namespace namespace) {
+    return caller.scope().equals(TokenScope.FULL)
+        && hasRole(caller, namespace, NamespaceRole.OWNER);
   }
 
   public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)

@@ -208,6 +208,15 @@ public final class NamespaceSetting<T> {
           0L,
           "Like history-bytes, for the metadata rows kept for snapshots and file versions.");
 
+  /// Whether share links into the namespace can be created and used.
+  public static final NamespaceSetting<Boolean> LINKS =
+      new NamespaceSetting<>(
+          "links",
+          SettingType.toggle("allowed", "forbidden"),
+          true,
+          "Whether files can be published with share links. While forbidden, existing links do not"
+              + " work either. See: skerry share link.");
+
   /// The preferred site of the metadata leader, which must have a voter; empty for no preference.
   public static final NamespaceSetting<Optional<String>> LEADER_SITE =
       new NamespaceSetting<>(

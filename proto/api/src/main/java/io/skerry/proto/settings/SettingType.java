@@ -92,6 +92,19 @@ record SettingType<T>(
         String.join("|", texts), texts, Optional.empty(), parser, Object::toString, value -> {});
   }
 
+  /// True or false, each written as a word.
+  static SettingType<Boolean> toggle(String yes, String no) {
+    Function<String, Boolean> parser =
+        text -> {
+          if (!text.equals(yes) && !text.equals(no)) {
+            throw invalid("value", text);
+          }
+          return text.equals(yes);
+        };
+    return new SettingType<>(
+        yes + '|' + no, List.of(yes, no), Optional.empty(), parser, it -> it ? yes : no, it -> {});
+  }
+
   /// A value that may be absent, which is written as `none`.
   ///
   /// @param parser returns empty for malformed text

@@ -10,7 +10,9 @@ public enum CredentialKind implements Labeled {
   S3_KEY(3, "S3 key"),
   /// A secret in a signed-in browser, which a shared console exchanges for short-lived
   /// certificates.
-  SESSION(4, "browser session");
+  SESSION(4, "browser session"),
+  /// A secret in a URL, with which anybody reads a file or directory through a shared console.
+  LINK(5, "share link");
 
   private final int number;
   private final String noun;

@@ -93,7 +93,9 @@ public final class ServerConnections {
     }
     // A stolen certificate must not use up the share of a user who has rejoined.
     String user =
-        certificate.identity().map(PeerIdentity::name).orElse("") + (invalid ? " (revoked)" : "");
+        certificate.identity().map(PeerIdentity::name).orElse("")
+            + certificate.limitSuffix()
+            + (invalid ? " (revoked)" : "");
     UserConnection connection = new UserConnection(channel, user, memory);
     records.chargeTo(connection);
     installMeters(channel.pipeline(), connection);

@@ -40,6 +40,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.FeedService", USERS),
           Map.entry("skerry.rpc.v1.SnapshotService", USERS),
           Map.entry("skerry.rpc.v1.ShareService", USERS),
+          Map.entry("skerry.rpc.v1.LinkService", USERS),
           Map.entry("skerry.rpc.v1.TrashService", USERS),
           Map.entry("skerry.rpc.v1.VersionService", USERS),
           Map.entry("skerry.rpc.v1.ObjectService", USERS),
@@ -89,6 +90,10 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           case GATEWAY -> RoleMethods.GATEWAY.contains(method);
           default -> allowed.contains(caller.role());
         };
+    if (certificate.get().isLink() && !RoleMethods.LINK.contains(method)) {
+      return ErrorTrailer.refuse(
+          call, ErrorCode.ROLE_REFUSED, "a share link only allows listing and reading files");
+    }
     if (!permitted) {
       return ErrorTrailer.refuse(
           call, ErrorCode.ROLE_REFUSED, refusal(caller, certificate.get(), allowed, method));

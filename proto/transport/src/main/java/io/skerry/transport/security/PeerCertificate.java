@@ -3,6 +3,7 @@ package io.skerry.transport.security;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
+import io.skerry.proto.types.CredentialKind;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
@@ -45,6 +46,17 @@ public record PeerCertificate(
     Optional<PeerCertificate> read = read(session);
     read.ifPresent(certificate -> session.putValue(SESSION_CACHE_KEY, certificate));
     return read;
+  }
+
+  /// Returns whether the certificate was issued for the visitors of a share link.
+  public boolean isLink() {
+    return credential.isPresent() && credential.get().kind() == CredentialKind.LINK;
+  }
+
+  /// Returns what to append to the user's name for per-user limits. The visitors of all links of a
+  /// user share one set of limits, apart from the user's own.
+  public String limitSuffix() {
+    return isLink() ? " (links)" : "";
   }
 
   /// Returns whether the certificate has expired; always false for server roles. Connections and

@@ -58,7 +58,19 @@ final class RoleMethods {
               methods("Cluster", "WhoAmI ListServers RenewCertificate"),
               methods("Gateway", "RegisterGateway AuthenticateKey"),
               methods("Gateway", "CreateSession AuthenticateBrowser SignOut"),
+              methods("Gateway", "UnlockLink AuthenticateLink"),
               methods("Gateway", "FindBucket ListBuckets GetBucketCors"))
+          .flatMap(Function.identity())
+          .collect(Collectors.toUnmodifiableSet());
+
+  /// For the visitors of a share link. These read files by path, and nothing else.
+  static final Set<String> LINK =
+      Stream.of(
+              methods("Call", "Multiplex"),
+              methods("Chunk", "Read"),
+              methods("Cluster", "ListServers"),
+              methods("Session", "OpenSession RenewSession EndSession LeaseFiles LeaseChunks"),
+              methods("Namespace", "Stat List OpenFile"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
 

@@ -5,17 +5,25 @@ import picocli.CommandLine.Command;
 /// Parent of the share commands.
 @Command(
     name = "share",
-    header = "Share a directory with users or groups.",
+    header = "Share a directory with users or groups, or publish files with a link.",
     description = {
       "A share gives access to one directory tree and to nothing else in its namespace. Members"
           + " who",
       "may write can edit each other's files."
     },
-    subcommands = {ShareAdd.class, ShareList.class, ShareRemove.class},
+    subcommands = {
+      ShareAdd.class,
+      ShareList.class,
+      ShareRemove.class,
+      ShareLink.class,
+      ShareLinks.class,
+      ShareRevoke.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry share add /data/team group:staff --write",
       "  skerry share list",
-      "  skerry share remove /data/team user:bob"
+      "  skerry share remove /data/team user:bob",
+      "  skerry share link /data/team/report.pdf"
     })
 public final class ShareCommand {}

@@ -36,8 +36,8 @@ public final class ShareList extends Subcommand {
   public Integer call() throws IOException {
     RemotePath selected = RemotePath.parse(path);
     try (Skerry skerry = new Connections(context()).open(List.of(selected))) {
-      List<ShareStatus> shares =
-          skerry.files().shares().list(Operands.resolve(skerry.files(), selected).path());
+      String resolved = Operands.resolve(skerry.files(), selected).path();
+      List<ShareStatus> shares = skerry.files().shares().list(resolved);
       if (json) {
         terminal().json(shares);
       } else if (shares.isEmpty()) {
@@ -54,6 +54,13 @@ public final class ShareList extends Subcommand {
               share.grantor());
         }
         table.print(terminal());
+      }
+      int links = skerry.files().shares().links(resolved).size();
+      if (links > 0) {
+        terminal()
+            .note(
+                "%s access to people without an account; see: skerry share links %s"
+                    .formatted(links == 1 ? "1 link gives" : links + " links give", resolved));
       }
       return ExitCode.DONE;
     }

@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -141,6 +142,49 @@ public final class Terminal {
     String answer = input().readLine();
     if (answer == null || !agrees.test(answer.strip())) {
       throw CommandException.of("cancelled; nothing was changed");
+    }
+  }
+
+  /// Asks twice for a new password without echoing it, or reads a line if standard input is no TTY.
+  ///
+  /// @throws CommandException if it is empty, or the answers differ
+  public String readPassword(String prompt) throws IOException {
+    String password;
+    if (ttys.contains(Stream.IN)) {
+      password = readHidden(prompt);
+      if (!password.equals(readHidden("Repeat it"))) {
+        throw CommandException.of("the passwords differ");
+      }
+    } else {
+      password = Objects.requireNonNullElse(input().readLine(), "");
+    }
+    if (password.isEmpty()) {
+      throw CommandException.of("the password is empty");
+    }
+    return password;
+  }
+
+  /// `System.console()` is unavailable when standard output is redirected, as in `$(...)`.
+  private String readHidden(String prompt) throws IOException {
+    Thread restore = new Thread(() -> stty("echo"));
+    Runtime.getRuntime().addShutdownHook(restore);
+    try {
+      stty("-echo");
+      err.print(prompt + ": ");
+      err.flush();
+      return Objects.requireNonNullElse(input().readLine(), "");
+    } finally {
+      stty("echo");
+      Runtime.getRuntime().removeShutdownHook(restore);
+      note("");
+    }
+  }
+
+  private static void stty(String setting) {
+    try {
+      new ProcessBuilder("stty", setting).inheritIO().start().onExit().join();
+    } catch (IOException e) {
+      throw CommandException.of("cannot hide the password; pass it on standard input instead");
     }
   }
 

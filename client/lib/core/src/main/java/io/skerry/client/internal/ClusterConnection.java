@@ -7,6 +7,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Diagnostics;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.LeaderHints;
 import io.skerry.client.internal.admin.AdminCalls;
 import io.skerry.client.internal.admin.Diagnoser;
 import io.skerry.client.internal.blockcache.DiskBlockCache;
@@ -29,8 +30,10 @@ import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -122,9 +125,17 @@ public final class ClusterConnection implements Skerry {
                   .withSite(config.site())
                   .withCallTimeout(config.callTimeout())
                   .withParallelism(config.parallelism())
-                  .withLeaderHints(config.leaderHints());
+                  .withLeaderHints(
+                      isLink(certificates.get()) ? LeaderHints.inMemory() : config.leaderHints());
           return new ClusterConnection(forKey, Optional.of(new Parent(this, certificates)));
         });
+  }
+
+  /// The client of a share link uses a made-up namespace name, which must not enter shared hints.
+  private static boolean isLink(MutualTls tls) {
+    return PeerIdentity.credential(tls.chain().get(0))
+        .filter(it -> it.kind() == CredentialKind.LINK)
+        .isPresent();
   }
 
   private static Optional<CaRotationFollower> identity(ClientConfig config, ChannelPool channels) {

@@ -2,23 +2,32 @@ package io.skerry.client.internal;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.ConsoleGateway;
+import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.GatewayCertificates.Certificate;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.AuthenticateBrowserRequest;
+import io.skerry.proto.rpc.AuthenticateLinkReply;
+import io.skerry.proto.rpc.AuthenticateLinkRequest;
 import io.skerry.proto.rpc.CreateSessionRequest;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.rpc.SignOutRequest;
+import io.skerry.proto.rpc.UnlockLinkRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerIdentity;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Implements [ConsoleGateway] with requests to the leader of the root group.
 final class RemoteConsoleGateway implements ConsoleGateway {
   private static final int SECRET_BYTES = 32;
+  private static final Pattern LINK_TOKEN = Pattern.compile("([\\w-]{32})(?:\\.([\\w-]{32}))?");
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final MetadataCalls calls;
@@ -74,6 +83,54 @@ final class RemoteConsoleGateway implements ConsoleGateway {
   public void signOut(String secret) throws SkerryException {
     var request = SignOutRequest.newBuilder().setSecret(sessionSecret(secret)).build();
     calls.queryCluster(GatewayServiceGrpc.getSignOutMethod(), request);
+  }
+
+  @Override
+  public String unlockLink(String secret, String password) throws SkerryException {
+    var request = UnlockLinkRequest.newBuilder().setSecret(secret).setPassword(password).build();
+    String pass = calls.queryCluster(GatewayServiceGrpc.getUnlockLinkMethod(), request).getPass();
+    if (pass.isEmpty()) {
+      throw new SkerryException(ErrorCode.TOKEN_REFUSED, "", "The password is wrong");
+    }
+    return secret + '.' + pass;
+  }
+
+  @Override
+  public OpenLink openLink(String token) throws SkerryException {
+    // One spelling for each link, because a console keeps a client for each token.
+    Matcher parts = LINK_TOKEN.matcher(token);
+    if (!parts.matches()) {
+      throw new SkerryException(ErrorCode.NOT_FOUND, "", "not the secret of a share link");
+    }
+    var request =
+        AuthenticateLinkRequest.newBuilder()
+            .setSecret(parts.group(1))
+            .setPass(Objects.requireNonNullElse(parts.group(2), ""))
+            .setPublicKey(issued.publicKey())
+            .build();
+    String trustId = issued.trustId();
+    AuthenticateLinkReply reply = authenticateLink(request);
+    Skerry client =
+        issued.connect(
+            issued.parse(reply.getCertificate(), trustId),
+            () -> {
+              String current = issued.trustId();
+              return issued.parse(authenticateLink(request).getCertificate(), current);
+            });
+    return new OpenLink(
+        client,
+        (reply.getDirectory() ? "/" : "/link/") + reply.getName(),
+        Instant.ofEpochMilli(reply.getExpiresAtMillis()));
+  }
+
+  private AuthenticateLinkReply authenticateLink(AuthenticateLinkRequest request)
+      throws SkerryException {
+    AuthenticateLinkReply reply =
+        calls.queryCluster(GatewayServiceGrpc.getAuthenticateLinkMethod(), request);
+    if (!reply.hasCertificate()) {
+      throw new SkerryException(ErrorCode.TOKEN_REFUSED, "", "This link needs a password");
+    }
+    return reply;
   }
 
   private static ByteString newSecret() {

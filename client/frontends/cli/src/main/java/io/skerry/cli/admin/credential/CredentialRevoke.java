@@ -16,8 +16,7 @@ public abstract class CredentialRevoke extends AdminCommand {
 
   @Parameters(
       paramLabel = "ID",
-      description =
-          "ID from the list command. Only administrators can revoke those of other users.")
+      description = "ID from the listing. Administrators can also revoke those of other users.")
   private String id = "";
 
   @Option(names = "--json", description = "Print a JSON object.")

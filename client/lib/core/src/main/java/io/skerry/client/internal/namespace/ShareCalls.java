@@ -1,12 +1,21 @@
 package io.skerry.client.internal.namespace;
 
+import com.google.protobuf.ByteString;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.LinkStatus;
+import io.skerry.client.NewLink;
 import io.skerry.client.ShareStatus;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Shares;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.CreateLinkReply;
+import io.skerry.proto.rpc.CreateLinkRequest;
+import io.skerry.proto.rpc.LinkInfo;
+import io.skerry.proto.rpc.LinkServiceGrpc;
+import io.skerry.proto.rpc.ListLinksReply;
+import io.skerry.proto.rpc.ListLinksRequest;
 import io.skerry.proto.rpc.ListSharesRequest;
 import io.skerry.proto.rpc.ReapplySharesRequest;
 import io.skerry.proto.rpc.SetShareRequest;
@@ -17,6 +26,9 @@ import io.skerry.proto.rpc.UpdateShareAclsReply;
 import io.skerry.proto.rpc.UpdateShareAclsRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +39,7 @@ import java.util.function.LongConsumer;
 /// Implements [Shares] with metadata requests.
 public final class ShareCalls implements Shares {
   private static final int MAX_NAMED = 5;
+  private static final int SEED_BYTES = 32;
 
   /// Bounds the passes over a tree in which entries keep moving.
   private static final int MAX_PASSES = 4;
@@ -169,6 +182,60 @@ public final class ShareCalls implements Shares {
         info.getShare().getGrantee(),
         NamespaceRole.ofNumber(info.getRole()).orElse(NamespaceRole.NONE),
         info.getGrantor());
+  }
+
+  @Override
+  public NewLink createLink(String path, Duration ttl, String password, String note)
+      throws SkerryException {
+    RemotePath target = RemotePath.parseInNamespace(path);
+    // Zero selects the default, so a fraction of a second must not be rounded down to it.
+    if (!ttl.isZero() && ttl.toSeconds() < 1) {
+      throw target.failure(ErrorCode.INVALID_ARGUMENT, "the TTL must be at least a second");
+    }
+    byte[] seed = new byte[SEED_BYTES];
+    new SecureRandom().nextBytes(seed);
+    var request =
+        CreateLinkRequest.newBuilder()
+            .setTarget(target.reference(LinkPolicy.NO_FOLLOW))
+            .setSeed(ByteString.copyFrom(seed))
+            .setTtlSeconds((int) Math.min(ttl.toSeconds(), Integer.MAX_VALUE))
+            .setPassword(password)
+            .setNote(note);
+    CreateLinkReply reply =
+        calls.mutateCluster(
+            target.toString(),
+            LinkServiceGrpc.getCreateLinkMethod(),
+            id -> request.setId(id).build());
+    return new NewLink(reply.getUrl(), linkStatus(reply.getLink()));
+  }
+
+  @Override
+  public List<LinkStatus> links(String path) throws SkerryException {
+    var request = ListLinksRequest.newBuilder().setPath(RemotePath.parse(path).toString());
+    List<LinkStatus> all = new ArrayList<>();
+    ListLinksReply page;
+    do {
+      page = calls.queryCluster(LinkServiceGrpc.getListLinksMethod(), request.build());
+      for (LinkInfo link : page.getLinksList()) {
+        all.add(linkStatus(link));
+        request.setAfter(link.getId());
+      }
+    } while (page.getMore());
+    all.sort(Comparator.comparing(LinkStatus::path).thenComparing(LinkStatus::created));
+    return List.copyOf(all);
+  }
+
+  private static LinkStatus linkStatus(LinkInfo info) {
+    return new LinkStatus(
+        info.getId(),
+        info.getPath(),
+        info.getDirectory(),
+        info.getUser(),
+        info.getNote(),
+        Instant.ofEpochMilli(info.getCreatedAtMillis()),
+        Instant.ofEpochMilli(info.getExpiresAtMillis()),
+        info.getHasPassword(),
+        info.getRevocable());
   }
 
   @Override

@@ -1,0 +1,100 @@
+package io.skerry.metadata.leader;
+
+import io.skerry.metadata.command.identity.EndLinks;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.query.LinkLocation;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.View;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Revokes the share links whose target is missing in two consecutive runs, on the root group's
+/// leader. A link thus survives an editor that replaces its file, but publishes neither a file that
+/// gets the name later nor one that is restored from the trash. Also removes expired links. Not
+/// thread-safe.
+final class LinkMonitor {
+  static final Duration INTERVAL = Duration.ofSeconds(20);
+
+  private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
+  private static final int MAX_PER_RUN = 1_000;
+
+  private final LocalGroups groups;
+  private final RootGroupCache rootCache;
+  private final InstantSource clock;
+
+  /// The IDs of the links whose target was missing in the previous run.
+  private Set<String> missing = Set.of();
+
+  LinkMonitor(LocalGroups groups, RootGroupCache rootCache, InstantSource clock) {
+    this.groups = groups;
+    this.rootCache = rootCache;
+    this.clock = clock;
+  }
+
+  void step() throws InterruptedException, ExecutionException, TimeoutException {
+    Set<String> before = missing;
+    missing = new HashSet<>();
+    if (!groups.root().isLeader()) {
+      return;
+    }
+    RootGroupSnapshot rows = rootCache.current();
+    long now = clock.millis();
+    List<RowKey<Credential>> ended = new ArrayList<>();
+    for (Namespace namespace : rows.namespaces()) {
+      List<Credential> links = rows.links(namespace.name());
+      if (!links.isEmpty()) {
+        findMissing(namespace, links);
+      }
+      for (Credential link : links) {
+        boolean lost = before.contains(link.id()) && missing.contains(link.id());
+        if ((lost || !link.isValidAt(now)) && ended.size() < MAX_PER_RUN) {
+          ended.add(link.key());
+          LOG.atInfo()
+              .addKeyValue("link", link.id())
+              .addKeyValue("reason", lost ? "its target was deleted or renamed" : "expired")
+              .log("share link ended");
+        }
+      }
+    }
+    if (!ended.isEmpty()) {
+      ServiceCommands.submit(groups.root(), new EndLinks(now, ended));
+    }
+  }
+
+  /// A replica that lags might not have the target yet, so the read is linearizable.
+  private void findMissing(Namespace namespace, List<Credential> links)
+      throws InterruptedException {
+    Optional<GroupReplica> replica = groups.group(namespace.group());
+    if (replica.isEmpty()) {
+      return;
+    }
+    CompletableFuture<View> pending = replica.get().linearizableView();
+    try {
+      View view = pending.get(1, TimeUnit.SECONDS);
+      links.stream()
+          .filter(link -> LinkLocation.find(view.forHistory(), namespace.id(), link).isEmpty())
+          .forEach(link -> missing.add(link.id()));
+    } catch (ExecutionException | TimeoutException e) {
+      // No file changes while the group is unavailable, and the others must still be checked.
+    } finally {
+      var _ = pending.thenAccept(View::close);
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.skerry.metadata.query;
+
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.TokenScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Selects the share links into a namespace that a caller may know of: those that it may revoke,
+/// and those in directories that it can list, because members must know what is public.
+public record ListLinks(Caller caller, Namespace namespace, List<Credential> links) {
+  /// @param path the present one if the caller can find the target; otherwise that at creation
+  public record Entry(Credential link, String path, boolean revocable) {}
+
+  public List<Entry> execute(StateReader state) {
+    boolean member =
+        caller.grants().dependOnPath()
+            || Permissions.hasRole(caller, namespace, NamespaceRole.READER);
+    List<Entry> entries = new ArrayList<>();
+    for (Credential link : links) {
+      Optional<String> path =
+          LinkLocation.find(state, namespace.id(), link)
+              .filter(it -> member && it.isVisibleTo(state, caller))
+              .map(it -> it.path(namespace));
+      boolean revocable =
+          Permissions.ownsLinksOf(caller, namespace)
+              || (caller.scope().equals(TokenScope.FULL)
+                  && caller.names().user(caller.uid()).equals(link.name()));
+      if (path.isPresent() || revocable) {
+        entries.add(new Entry(link, path.orElse(link.terms().scope().path()), revocable));
+      }
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,180 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.identity.CreateCredential;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.query.InspectLink;
+import io.skerry.metadata.query.ListLinks;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.LinkSecrets;
+import io.skerry.proto.rpc.CreateLinkReply;
+import io.skerry.proto.rpc.CreateLinkRequest;
+import io.skerry.proto.rpc.LinkInfo;
+import io.skerry.proto.rpc.LinkServiceGrpc;
+import io.skerry.proto.rpc.ListLinksReply;
+import io.skerry.proto.rpc.ListLinksRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.security.PresentedCredential;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// gRPC handlers that create and list share links. The root group stores a link, and the local
+/// replica of the namespace's group knows its target.
+public final class LinkHandlers implements BindableService {
+  private static final Duration DEFAULT_TTL = Duration.ofDays(7);
+  private static final Duration MAX_TTL = Duration.ofDays(365);
+  private static final int SEED_BYTES = 32;
+  private static final int PAGE_SIZE = 500;
+
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final LinkPasswords passwords = new LinkPasswords();
+
+  public LinkHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(LinkServiceGrpc.getServiceDescriptor())
+        .unary(LinkServiceGrpc.getCreateLinkMethod(), this::create)
+        .unary(LinkServiceGrpc.getListLinksMethod(), this::list)
+        .build();
+  }
+
+  private CreateLinkReply create(CreateLinkRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    if (!isPersonal()) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "only a user's own device or browser can create links");
+    }
+    String console = resolver.linearizableSnapshot().consoleUrl();
+    if (console.isEmpty()) {
+      throw RpcException.notFound(
+          "links need a shared console, and none has been started; see: skerry console --help");
+    }
+    if (request.getSeed().size() != SEED_BYTES) {
+      throw RpcException.invalid("the seed has an invalid length");
+    }
+    RequestResolver.Location location =
+        resolver.locateFiles(
+            request.getTarget().getNamespace(), Optional.of(Duration.ZERO), List.of());
+    Caller caller = resolver.caller(location);
+    Namespace namespace = location.namespace();
+    var query =
+        new InspectLink(caller, namespace, RequestMapper.target(request.getTarget(), namespace));
+    InspectLink.Result target = calls.scan(location.replica(), query::execute);
+    String secret =
+        LinkSecrets.secret(RequestResolver.identity().name(), request.getSeed().toByteArray());
+    Credential link = row(request, target, secret);
+    mutations.submit(root, caller, request.getId(), new CreateCredential(caller, link));
+    Audit.record(
+        caller.principal(),
+        "CreateLink %s/%s %s".formatted(link.kind().label(), link.id(), target.scope().path()),
+        "done");
+    return CreateLinkReply.newBuilder()
+        .setUrl(console + "/#/link/" + secret)
+        .setLink(info(link, target.scope().path(), /* revocable= */ true))
+        .build();
+  }
+
+  private Credential row(CreateLinkRequest request, InspectLink.Result target, String secret) {
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TTL);
+    if (ttl.compareTo(MAX_TTL) > 0) {
+      throw RpcException.invalid("a link can be valid for at most " + MAX_TTL.toDays() + " days");
+    }
+    String hash = LinkSecrets.hash(secret);
+    Optional<Credential.Link.Password> password =
+        Optional.of(request.getPassword())
+            .filter(it -> !it.isEmpty())
+            .map(it -> passwords.protect(secret, it));
+    long now = mutations.nowMillis();
+    return new Credential(
+        Credential.idOf(hash),
+        Role.USER,
+        RequestResolver.identity().name(),
+        now,
+        now + ttl.toMillis(),
+        new CredentialTerms(request.getNote(), target.scope(), resolver.creatorId()),
+        new Credential.Link(hash, target.file(), password));
+  }
+
+  private static boolean isPersonal() {
+    return Impersonation.CLAIM.get() == null
+        && RequestResolver.credential().map(PresentedCredential::isPersonal).orElse(true);
+  }
+
+  private ListLinksReply list(ListLinksRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    var _ = resolver.root();
+    RootGroupSnapshot rows = resolver.linearizableSnapshot();
+    Caller user = resolver.caller();
+    boolean personal = isPersonal();
+    long now = mutations.nowMillis();
+    List<LinkInfo> found = new ArrayList<>();
+    for (Namespace namespace : rows.namespaces()) {
+      List<Credential> links =
+          rows.links(namespace.name()).stream()
+              .filter(it -> it.isValidAt(now) && it.id().compareTo(request.getAfter()) > 0)
+              .toList();
+      if (!links.isEmpty()
+          && RequestResolver.isInScope(namespace.name())
+          && overlap('/' + namespace.name(), request.getPath())) {
+        var query = new ListLinks(user.in(namespace), namespace, links);
+        calls
+            .scan(resolver.replica(namespace.group()), view -> query.execute(view.forHistory()))
+            .stream()
+            .filter(it -> overlap(it.path(), request.getPath()))
+            .forEach(it -> found.add(info(it.link(), it.path(), personal && it.revocable())));
+      }
+    }
+    found.sort(Comparator.comparing(LinkInfo::getId));
+    return ListLinksReply.newBuilder()
+        .addAllLinks(found.subList(0, Math.min(found.size(), PAGE_SIZE)))
+        .setMore(found.size() > PAGE_SIZE)
+        .build();
+  }
+
+  private static boolean overlap(String path, String selected) {
+    return selected.equals("/")
+        || (path + '/').startsWith(selected + '/')
+        || selected.startsWith(path + '/');
+  }
+
+  private static LinkInfo info(Credential link, String path, boolean revocable) {
+    return LinkInfo.newBuilder()
+        .setId(link.id())
+        .setPath(path)
+        .setDirectory(link.link().file().isEmpty())
+        .setUser(link.name())
+        .setNote(link.terms().note())
+        .setCreatedAtMillis(link.createdAtMillis())
+        .setExpiresAtMillis(link.expiresAtMillis())
+        .setHasPassword(link.link().password().isPresent())
+        .setRevocable(revocable)
+        .build();
+  }
+}

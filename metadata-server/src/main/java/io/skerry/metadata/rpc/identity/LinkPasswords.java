@@ -1,0 +1,82 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
+import io.skerry.metadata.security.LinkSecrets;
+import io.skerry.proto.types.ErrorCode;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Hashes and verifies the passwords of share links, on the calling thread. Only the root group's
+/// leader verifies them, so its limit on attempts applies to all consoles together. Thread-safe.
+final class LinkPasswords {
+  private static final int MIN_LENGTH = 8;
+  private static final int MAX_LENGTH = 256;
+  private static final int SALT_BYTES = 16;
+  private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Keeps visitors from taking more than one of the leader's CPUs.
+  private final Semaphore hashing = new Semaphore(1, /* fair= */ true);
+
+  /// Ten wrong passwords for each link, and then one a minute.
+  private final PerUserRateLimiter attempts = new PerUserRateLimiter(10, Duration.ofMinutes(1));
+
+  private final SecureRandom random = new SecureRandom();
+
+  /// Returns the stored form of a new link's password.
+  Credential.Link.Password protect(String secret, String password) {
+    if (password.length() < MIN_LENGTH || password.length() > MAX_LENGTH) {
+      throw RpcException.invalid(
+          "a password must have " + MIN_LENGTH + " to " + MAX_LENGTH + " characters");
+    }
+    byte[] bytes = new byte[SALT_BYTES];
+    random.nextBytes(bytes);
+    String salt = HexFormat.of().formatHex(bytes);
+    return new Credential.Link.Password(salt, LinkSecrets.hash(pass(secret, salt, password)));
+  }
+
+  /// Returns the pass if the password is correct. An attempt is counted before it is checked, so
+  /// parallel ones cannot exceed the limit.
+  ///
+  /// @throws RpcException `QUOTA_EXCEEDED` after too many wrong passwords
+  Optional<String> verify(
+      String link, Credential.Link.Password stored, String secret, String password) {
+    if (!attempts.tryAcquire(link, System.nanoTime())) {
+      throw new RpcException(
+          ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
+    }
+    boolean wrong = false;
+    try {
+      String pass = password.length() > MAX_LENGTH ? "" : pass(secret, stored.salt(), password);
+      wrong = !LinkSecrets.matches(pass, stored.hash());
+      return wrong ? Optional.empty() : Optional.of(pass);
+    } finally {
+      if (!wrong) {
+        attempts.release(link, System.nanoTime());
+      }
+    }
+  }
+
+  private String pass(String secret, String salt, String password) {
+    BlockingPolicy.requireBlockingThread();
+    try {
+      if (!hashing.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new RpcException(ErrorCode.BUSY, "too many passwords are being checked");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw RpcException.stopping();
+    }
+    try {
+      return LinkSecrets.pass(secret, salt, password);
+    } finally {
+      hashing.release();
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.skerry.metadata.security;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.text.Normalizer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/// Derives the secrets of share links. None depends on a cluster key, so links survive rotations.
+///
+/// The URL holds the *secret*. A password is stretched to a *pass*, which a visitor presents from
+/// then on. Only SHA-256 hashes of both are stored.
+public final class LinkSecrets {
+  /// OWASP's recommendation for PBKDF2-HMAC-SHA256.
+  private static final int ITERATIONS = 600_000;
+
+  private static final int BYTES = 24;
+
+  private LinkSecrets() {}
+
+  /// Derives a secret from the creator's random seed, so that a retry yields the same link. Nobody
+  /// can choose a secret, and thereby the ID of another credential.
+  public static String secret(String user, byte[] seed) {
+    byte[] digest = sha256("link/" + user + '/' + HexFormat.of().formatHex(seed));
+    return encode(Arrays.copyOf(digest, BYTES));
+  }
+
+  /// Stretches a password, which takes a CPU about 0.2 s.
+  ///
+  /// @param salt known only to the servers; otherwise a visitor could compute and try passes
+  ///   without the limit on attempts
+  public static String pass(String secret, String salt, String password) {
+    var spec =
+        new PBEKeySpec(
+            Normalizer.normalize(password, Normalizer.Form.NFKC).toCharArray(),
+            (salt + secret).getBytes(StandardCharsets.UTF_8),
+            ITERATIONS,
+            BYTES * Byte.SIZE);
+    try {
+      return encode(
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support PBKDF2", e);
+    }
+  }
+
+  /// Returns the stored form of a secret or a pass.
+  public static String hash(String text) {
+    return HexFormat.of().formatHex(sha256(text));
+  }
+
+  /// Compares in constant time.
+  public static boolean matches(String text, String hash) {
+    return MessageDigest.isEqual(sha256(text), HexFormat.of().parseHex(hash));
+  }
+
+  private static String encode(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  private static byte[] sha256(String text) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
+    }
+  }
+}
