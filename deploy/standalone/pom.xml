@@ -40,6 +40,10 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-provision</artifactId>
     </dependency>
     <dependency>

@@ -1,38 +1,101 @@
 package io.skerry.standalone;
 
+import io.skerry.console.SharedConsole;
+import io.skerry.daemon.config.ConsoleConfig;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.provision.local.LocalGateway;
 import io.skerry.s3.service.S3Listener;
 import io.skerry.s3.service.S3Service;
+import io.skerry.web.GatewayListener;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the S3 gateway of a standalone server. It starts in the background and retries until it
-/// succeeds, so that a port in use does not affect the file service. Thread-safe.
+/// Runs the S3 gateway or the shared console of a standalone server. It starts in the background
+/// and retries until it succeeds, so that a port in use does not affect the file service.
+/// Thread-safe.
 final class EmbeddedGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGateway.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-  private final LocalGateway files;
-  private final S3Config config;
+  private final String name;
+  private final Path configFile;
+  private final Launcher launcher;
   private final CompletableFuture<String> firstAttempt = new CompletableFuture<>();
-  private final Thread starter = Thread.ofPlatform().daemon().name("s3-start").unstarted(this::run);
+  private final Thread starter =
+      Thread.ofPlatform().daemon().name("gateway-start").unstarted(this::run);
 
   /// Guarded by this.
-  private Optional<S3Service> running = Optional.empty();
+  private Optional<Service> running = Optional.empty();
 
   /// Guarded by this.
   private boolean closed;
 
-  EmbeddedGateway(LocalGateway files, S3Config config) {
-    this.files = files;
-    this.config = config;
+  /// @param awaitReady waits for at most the given time
+  /// @param address tells the user how to reach the service
+  private record Service(Runnable stop, Predicate<Duration> awaitReady, String address) {}
+
+  private interface Launcher {
+    Service launch() throws IOException;
+  }
+
+  private EmbeddedGateway(String name, Path configFile, Launcher launcher) {
+    this.name = name;
+    this.configFile = configFile;
+    this.launcher = launcher;
+  }
+
+  /// Returns the enabled services, which have not been started.
+  ///
+  /// @throws io.skerry.daemon.config.ConfigException if a configuration file is invalid
+  static List<EmbeddedGateway> configure(LocalGateway files) throws IOException {
+    List<EmbeddedGateway> enabled = new ArrayList<>();
+    S3Config s3 = files.configure();
+    if (s3.enabled()) {
+      enabled.add(new EmbeddedGateway("S3 gateway", files.configFile(), () -> startS3(files, s3)));
+    }
+    ConsoleConfig console = files.configureConsole();
+    if (console.enabled()) {
+      enabled.add(
+          new EmbeddedGateway(
+              "console", files.consoleConfigFile(), () -> startConsole(files, console)));
+    }
+    return enabled;
+  }
+
+  private static Service startS3(LocalGateway files, S3Config config) throws IOException {
+    S3Listener listener = S3Listener.of(config, files.dir(), files.host());
+    S3Service service = new S3Service(files.identity(), listener, config.statusListen());
+    return new Service(
+        service::close,
+        service::awaitReady,
+        "S3 endpoint: " + service.endpoint() + trust(listener.selfSigned()));
+  }
+
+  private static Service startConsole(LocalGateway files, ConsoleConfig config) throws IOException {
+    GatewayListener listener =
+        GatewayListener.of(config, files.dir().resolve("console"), files.host(), List.of());
+    SharedConsole console = new SharedConsole(files.identity(), listener);
+    return new Service(
+        console::close,
+        console::awaitReady,
+        "Console: "
+            + console.url()
+            + trust(listener.selfSigned())
+            + "; sign in with: skerry console link");
+  }
+
+  private static String trust(Optional<Path> selfSigned) {
+    return selfSigned.map(it -> " (clients must trust " + it + ")").orElse("");
   }
 
   void start() {
@@ -43,7 +106,7 @@ final class EmbeddedGateway implements AutoCloseable {
   String awaitStart() {
     return firstAttempt
         .completeOnTimeout(
-            "The S3 gateway is still starting.", START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            "The " + name + " is still starting.", START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -55,8 +118,8 @@ final class EmbeddedGateway implements AutoCloseable {
         return;
       } catch (IOException | RuntimeException e) {
         String problem =
-            "The S3 gateway cannot start and keeps retrying: %s (settings: %s)"
-                .formatted(e.getMessage(), files.configFile());
+            "The %s cannot start and keeps retrying: %s (settings: %s)"
+                .formatted(name, e.getMessage(), configFile);
         if (!problem.equals(reported) && !isClosed()) {
           reported = problem;
           LOG.warn(problem);
@@ -70,19 +133,16 @@ final class EmbeddedGateway implements AutoCloseable {
   }
 
   private String attempt() throws IOException {
-    S3Listener listener = S3Listener.of(config, files.dir(), files.host());
-    S3Service service = new S3Service(files.identity(), listener, config.statusListen());
+    Service service = launcher.launch();
     if (keep(service)) {
-      boolean _ = service.awaitReady(START_TIMEOUT);
+      boolean _ = service.awaitReady().test(START_TIMEOUT);
     } else {
-      service.close();
+      service.stop().run();
     }
-    return "S3 endpoint: "
-        + service.endpoint()
-        + listener.selfSigned().map(it -> " (clients must trust " + it + ")").orElse("");
+    return service.address();
   }
 
-  private synchronized boolean keep(S3Service service) {
+  private synchronized boolean keep(Service service) {
     running = Optional.of(service).filter(_ -> !closed);
     return !closed;
   }
@@ -105,6 +165,6 @@ final class EmbeddedGateway implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     starter.interrupt();
-    running.ifPresent(S3Service::close);
+    running.ifPresent(it -> it.stop().run());
   }
 }

@@ -166,7 +166,7 @@ public final class Main {
     opened.protection().stream()
         .flatMap(it -> it.lines().stream())
         .forEach(line -> print(Character.toUpperCase(line.charAt(0)) + line.substring(1)));
-    opened.gatewayStatus().ifPresent(Main::print);
+    opened.gatewayStatus().forEach(Main::print);
   }
 
   /// The first caller determines the exit code. A disk that hangs does not prevent the exit.

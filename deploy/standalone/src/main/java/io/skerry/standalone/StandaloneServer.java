@@ -2,7 +2,6 @@ package io.skerry.standalone;
 
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
-import io.skerry.daemon.config.S3Config;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.runtime.Daemon;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -43,7 +43,7 @@ public final class StandaloneServer implements AutoCloseable {
   /// Newest first, which is the order in which they stop.
   private final Deque<AutoCloseable> running = new ConcurrentLinkedDeque<>();
 
-  private volatile Optional<EmbeddedGateway> gateway = Optional.empty();
+  private volatile List<EmbeddedGateway> gateways = List.of();
 
   /// Locks the cluster's directory and initializes it if it is new.
   ///
@@ -65,14 +65,14 @@ public final class StandaloneServer implements AutoCloseable {
   ///
   /// @throws ProvisionException if a node refuses to start; the caller must still close this server
   public void start() throws IOException {
-    gateway = configureGateway();
+    gateways = configureGateways();
     startNode(metadataNode());
     // Only a new gateway delays readiness, because keys are printed with its registered endpoint.
-    Optional<EmbeddedGateway> first = gateway.filter(_ -> !new LocalGateway(layout).hasIdentity());
+    List<EmbeddedGateway> first = new LocalGateway(layout).hasIdentity() ? List.of() : gateways;
     directory.startNodes(
         node -> {
           if (node.role() == ServerRole.STORAGE) { // the cluster can now issue identities
-            first.ifPresent(EmbeddedGateway::start);
+            first.forEach(EmbeddedGateway::start);
           }
           startNode(node);
         });
@@ -81,28 +81,25 @@ public final class StandaloneServer implements AutoCloseable {
           RefusalCode.NODE_REMOVED,
           "all nodes in " + layout.dir() + " were removed from the cluster");
     }
-    var _ = first.map(EmbeddedGateway::awaitStart);
+    first.forEach(EmbeddedGateway::awaitStart);
     directory.markReady();
     if (first.isEmpty()) {
-      gateway.ifPresent(EmbeddedGateway::start);
+      gateways.forEach(EmbeddedGateway::start);
     }
   }
 
-  private Optional<EmbeddedGateway> configureGateway() throws IOException {
-    LocalGateway files = new LocalGateway(layout);
+  private List<EmbeddedGateway> configureGateways() throws IOException {
     try {
-      return Optional.of(files.configure())
-          .filter(S3Config::enabled)
-          .map(config -> new EmbeddedGateway(files, config));
+      return EmbeddedGateway.configure(new LocalGateway(layout));
     } catch (ConfigException e) {
       throw ProvisionException.of(Daemon.describe(e));
     }
   }
 
-  /// Returns a line with the S3 endpoint or the reason why there is none, unless it is disabled.
-  /// Waits briefly for the gateway to start.
-  public Optional<String> gatewayStatus() {
-    return gateway.map(EmbeddedGateway::awaitStart);
+  /// Returns a line each for the S3 gateway and the console, unless disabled, with the URL or the
+  /// reason why there is none. Waits briefly for them to start.
+  public List<String> gatewayStatus() {
+    return gateways.stream().map(EmbeddedGateway::awaitStart).toList();
   }
 
   public LocalNode metadataNode() {
@@ -184,7 +181,7 @@ public final class StandaloneServer implements AutoCloseable {
   /// Stops all nodes and unlocks the directory. May be called from any thread.
   @Override
   public void close() {
-    gateway.ifPresent(StandaloneServer::stop);
+    gateways.forEach(StandaloneServer::stop);
     for (AutoCloseable next = running.poll(); next != null; next = running.poll()) {
       stop(next);
     }

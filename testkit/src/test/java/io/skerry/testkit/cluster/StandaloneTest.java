@@ -138,7 +138,7 @@ class StandaloneTest {
     try (StandaloneServer server = open(STORED)) {
       try (ServerSocket _ = new ServerSocket(s3Port, 1, InetAddress.getLoopbackAddress())) {
         server.start();
-        assertTrue(server.gatewayStatus().orElseThrow().contains("cannot start"));
+        assertTrue(server.gatewayStatus().getFirst().contains("cannot start"));
       }
       assertTrue(cli().succeed("namespace", "create", "more").contains("one replica"));
       await().atMost(TIMEOUT).until(() -> cli().succeed("s3", "key", "create").contains(endpoint));

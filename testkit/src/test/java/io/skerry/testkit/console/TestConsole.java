@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 
 /// A console in this JVM, and an HTTP client that is signed in to it.
 public final class TestConsole implements AutoCloseable {
@@ -50,8 +51,8 @@ public final class TestConsole implements AutoCloseable {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final Skerry skerry;
-  private final Console console;
+  private final Optional<Personal> personal;
+  private final URI uri;
   private final String session;
 
   public TestConsole(LocalCluster cluster, String user) throws IOException {
@@ -59,18 +60,33 @@ public final class TestConsole implements AutoCloseable {
   }
 
   TestConsole(ClientConfig config) throws IOException {
-    skerry = Skerry.connect(config);
-    console = new Console(skerry, config, ListenAddress.loopback());
+    Skerry skerry = Skerry.connect(config);
+    Console console = new Console(skerry, config, ListenAddress.loopback());
+    personal = Optional.of(new Personal(skerry, console));
+    uri = console.uri();
     session = logIn(console.newLoginUrl()).ok().get("token").asText();
   }
 
+  /// Calls a shared console with a bearer token, which may be invalid.
+  TestConsole(URI uri, String session) {
+    this.personal = Optional.empty();
+    this.uri = uri;
+    this.session = session;
+  }
+
+  private record Personal(Skerry skerry, Console console) {}
+
+  String session() {
+    return session;
+  }
+
   Console console() {
-    return console;
+    return personal.orElseThrow().console();
   }
 
   /// Returns the client that the console uses.
   Skerry skerry() {
-    return skerry;
+    return personal.orElseThrow().skerry();
   }
 
   Reply logIn(URI link) throws IOException {
@@ -110,7 +126,7 @@ public final class TestConsole implements AutoCloseable {
   }
 
   HttpRequest.Builder anonymous(String path) {
-    return HttpRequest.newBuilder(console.uri().resolve(path)).timeout(Duration.ofMinutes(2));
+    return HttpRequest.newBuilder(uri.resolve(path)).timeout(Duration.ofMinutes(2));
   }
 
   Reply send(HttpRequest.Builder request) throws IOException {
@@ -136,7 +152,7 @@ public final class TestConsole implements AutoCloseable {
   @Override
   public void close() {
     http.shutdownNow();
-    console.close();
-    skerry.close();
+    personal.ifPresent(it -> it.console().close());
+    personal.ifPresent(it -> it.skerry().close());
   }
 }

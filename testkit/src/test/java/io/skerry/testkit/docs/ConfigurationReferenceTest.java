@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.skerry.client.config.ClientKey;
 import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.ConfigKey;
+import io.skerry.daemon.config.ConsoleConfig;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.daemon.config.SharedKeys;
@@ -87,6 +88,7 @@ final class ConfigurationReferenceTest {
             + server("Storage node: `storage.yaml`", StorageConfig.class)
             + server("Worker: `worker.yaml`", WorkerConfig.class)
             + server("S3 gateway of a standalone server: `s3.yaml`", S3Config.class)
+            + server("Shared console of a standalone server: `console.yaml`", ConsoleConfig.class)
             + CLIENT
             + client(ClientKey.Section.TOP)
             + "\n### Entries of `clusters`\n"

@@ -51,6 +51,7 @@ import io.skerry.cli.setup.CertCommand;
 import io.skerry.cli.setup.EnrollCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
+import io.skerry.cli.setup.LoginCommand;
 import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Subcommand;
@@ -157,6 +158,7 @@ final class CommandTable {
               List.of(
                   new Entry("init", InitCommand::new),
                   new Entry("join", JoinCommand::new),
+                  new Entry("login", LoginCommand::new),
                   new Entry("enroll", EnrollCommand::new),
                   new Entry("server", ServerCommand::new),
                   new Entry("cert", CertCommand::new),

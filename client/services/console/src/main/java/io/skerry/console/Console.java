@@ -4,34 +4,28 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.console.api.NamespaceRoutes;
-import io.skerry.console.api.NodeRoutes;
-import io.skerry.console.api.OverviewRoutes;
-import io.skerry.console.api.SessionRoutes;
-import io.skerry.console.api.SyncRoutes;
-import io.skerry.console.api.UserRoutes;
-import io.skerry.console.files.FileRoutes;
 import io.skerry.console.http.ConsoleHandler;
 import io.skerry.console.http.Routes;
 import io.skerry.console.http.Sessions;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.web.GatewayListener;
 import io.skerry.web.ListenAddress;
 import io.skerry.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A running web console. Every browser session acts with the identity of one client. Thread-safe.
+/// A personal web console. Every browser session acts with the identity of one client. Thread-safe.
 public final class Console implements AutoCloseable {
   private static final String LOGIN = "/login?token=";
   private static final int MAX_CONNECTIONS = 512;
 
-  private final Sessions sessions = new Sessions(InstantSource.system());
-  private final Routes routes = new Routes();
-  private final OverviewRoutes overview;
-  private final FileRoutes files;
+  private final ClientApi api;
+  private final Sessions sessions;
   private final WebServer server;
 
   /// Starts a console whose recovery advice assumes that systemd runs the servers.
@@ -51,19 +45,20 @@ public final class Console implements AutoCloseable {
       ListenAddress address,
       Function<QuorumReport, Optional<Outage>> diagnosis)
       throws IOException {
-    new SessionRoutes(config).register(routes);
-    overview = new OverviewRoutes(skerry, diagnosis);
-    overview.register(routes);
-    new NodeRoutes(skerry).register(routes);
-
-    new SyncRoutes(skerry).register(routes);
-    new NamespaceRoutes(skerry).register(routes);
-    new UserRoutes(skerry).register(routes);
-    files = new FileRoutes(skerry);
-    files.register(routes);
-
+    PeerIdentity identity =
+        PeerIdentity.of(config.tls().chain().getFirst())
+            .orElseThrow(
+                () -> new IllegalArgumentException("the certificate has no Skerry identity"));
+    api = new ClientApi(skerry, identity, diagnosis);
+    sessions = new Sessions(api.routes(), InstantSource.system());
+    Routes anonymous = new Routes();
+    anonymous.get("/api/console", _ -> Map.of("shared", false));
     var settings = new WebServer.Settings("console", MAX_CONNECTIONS, _ -> {});
-    server = new WebServer(address, settings, new ConsoleHandler(address, routes, sessions));
+    server =
+        new WebServer(
+            address,
+            settings,
+            new ConsoleHandler(GatewayListener.of(address), anonymous, sessions));
   }
 
   /// Returns the root URL, which grants no access.
@@ -83,14 +78,13 @@ public final class Console implements AutoCloseable {
 
   /// Returns the method and path of each API endpoint.
   public List<String> endpoints() {
-    return routes.list();
+    return api.routes().list();
   }
 
   /// Ends all sessions and aborts transfers in progress.
   @Override
   public void close() {
     server.close();
-    overview.close();
-    files.close();
+    api.close();
   }
 }

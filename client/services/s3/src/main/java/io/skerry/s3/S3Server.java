@@ -1,13 +1,13 @@
 package io.skerry.s3;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.s3.api.Buckets;
 import io.skerry.s3.api.Operations;
 import io.skerry.s3.auth.KeyCache;
 import io.skerry.web.ListenAddress;
+import io.skerry.web.Registration;
 import io.skerry.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
@@ -28,16 +28,13 @@ public final class S3Server implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 1024;
   private static final int MAX_RESPONSE_HEADER_BYTES = 64 << 10;
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration MIN_REGISTRATION_DELAY = Duration.ofMillis(100);
-  private static final Duration MAX_REGISTRATION_DELAY = Duration.ofSeconds(10);
 
   private final RequestMetrics requests = new RequestMetrics();
   private final KeyCache keys;
   private final GracefulHandler handler;
   private final WebServer server;
   private final URI endpoint;
-  private final Thread registration;
-  private volatile boolean registered;
+  private final Registration registration;
 
   /// How clients reach a gateway.
   ///
@@ -61,7 +58,7 @@ public final class S3Server implements AutoCloseable {
             new WebServer.Settings("s3", MAX_CONNECTIONS, S3Server::configure),
             handler);
     endpoint = URI.create(options.publicUrl().orElse(server.uri()).toString().replaceAll("/$", ""));
-    registration = Thread.ofVirtual().name("s3-registration").start(() -> register(gateway));
+    registration = new Registration(endpoint, gateway::register);
   }
 
   private static void configure(HttpConfiguration http) {
@@ -77,27 +74,6 @@ public final class S3Server implements AutoCloseable {
     return new S3Server(skerry.files().extension(Gateway.class), options);
   }
 
-  private void register(Gateway gateway) {
-    long delay = MIN_REGISTRATION_DELAY.toMillis();
-    while (!handler.isShutdown()) {
-      try {
-        gateway.register(endpoint.toString());
-        registered = true;
-        return;
-      } catch (SkerryException e) {
-        if (!handler.isShutdown()) {
-          LOG.warn("cannot register the S3 endpoint, retrying: {}", e.getMessage());
-        }
-      }
-      try {
-        Thread.sleep(delay);
-      } catch (InterruptedException e) {
-        return;
-      }
-      delay = Math.min(2 * delay, MAX_REGISTRATION_DELAY.toMillis());
-    }
-  }
-
   /// Returns the URL for clients, without a final slash: the public URL, or else the listen address
   /// with the actual port.
   public URI endpoint() {
@@ -106,7 +82,7 @@ public final class S3Server implements AutoCloseable {
 
   /// Returns whether the cluster has accepted the registration and the server is not closing.
   public boolean isReady() {
-    return registered && !handler.isShutdown();
+    return registration.await(Duration.ZERO) && !handler.isShutdown();
   }
 
   /// Registers the gateway's metrics.
@@ -126,7 +102,7 @@ public final class S3Server implements AutoCloseable {
   @Override
   public void close() {
     var drained = handler.shutdown();
-    registration.interrupt();
+    registration.close();
     try {
       drained.get(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

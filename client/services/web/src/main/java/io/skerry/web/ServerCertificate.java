@@ -1,5 +1,6 @@
 package io.skerry.web;
 
+import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +105,11 @@ public final class ServerCertificate {
   /// Reads the files again, and returns their certificate if it is another one.
   Optional<ServerCertificate> renewed() throws IOException {
     return Optional.of(read(certificateFile, keyFile)).filter(it -> !it.chain.equals(chain));
+  }
+
+  /// Returns the SHA-256 hash of the server's own certificate, in hexadecimal.
+  public String fingerprint() {
+    return JoinToken.fingerprint(chain.getFirst());
   }
 
   KeyStore keyStore() {

@@ -11,9 +11,14 @@ import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.Console;
+import io.skerry.console.SharedConsole;
 import io.skerry.console.http.Sessions;
+import io.skerry.daemon.config.ConsoleConfig;
+import io.skerry.daemon.config.GatewayConfig;
 import io.skerry.json.Json;
+import io.skerry.provision.join.GatewayIdentity;
 import io.skerry.transport.net.HostPort;
+import io.skerry.web.GatewayListener;
 import io.skerry.web.ListenAddress;
 import io.skerry.web.ServerCertificate;
 import java.io.IOException;
@@ -30,19 +35,25 @@ import picocli.CommandLine.Option;
 /// Serves the web console until the process is stopped.
 @Command(
     name = "console",
-    header = "Serve the web console and print a one-time login link.",
-    description =
-        "The console acts with your identity, as other commands do. A link signs in one browser and"
-            + " expires after 10 minutes; press Enter for another.",
+    header = "Serve the web console, for yourself or for all users.",
+    description = {
+      "The console acts with your identity, as other commands do. It prints a link that signs in one"
+          + " browser and expires after 10 minutes; press Enter for another.",
+      "With --shared, it serves all users at one URL, each with their own identity. Run it as a"
+          + " gateway (see skerry token create) or as an administrator, which creates a gateway"
+          + " identity in DIR. A standalone server already includes a shared console."
+    },
+    subcommands = ConsoleLink.class,
     footer = {
       "  skerry console",
       "  skerry --as admin console",
       "  skerry console --link-file ~/console-link &",
-      "  skerry console --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem"
+      "  skerry --as admin console --shared --listen 0.0.0.0:9440 --tls-cert cert.pem --tls-key key.pem"
     })
 public final class ConsoleCommand extends Subcommand {
   private static final String DEFAULT_HOST = "127.0.0.1";
   private static final int DEFAULT_PORT = 9480;
+  private static final String DEFAULT_SHARED_ADDRESS = "127.0.0.1:9440";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private record Result(String url) {}
@@ -52,13 +63,14 @@ public final class ConsoleCommand extends Subcommand {
       paramLabel = "HOST:PORT",
       description =
           "Address to listen on; any but loopback requires TLS (default: 127.0.0.1:9480, or a free"
-              + " port if that is in use).")
+              + " port if that is in use; with --shared, 127.0.0.1:9440).")
   private Optional<String> listen = Optional.empty();
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
-      description = "PEM certificate chain for the host names that browsers use.")
+      description =
+          "PEM certificate chain for the host names that browsers use (default with --shared: a self-signed one in DIR).")
   private Optional<String> certificateFile = Optional.empty();
 
   @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM key of that certificate.")
@@ -70,11 +82,38 @@ public final class ConsoleCommand extends Subcommand {
       description = "Keep a valid login link in this private file instead of printing one.")
   private Optional<String> linkFile = Optional.empty();
 
+  @Option(names = "--shared", description = "Serve all users.")
+  private boolean shared;
+
+  @Option(
+      names = "--public-url",
+      paramLabel = "URL",
+      description = "With --shared: the URL that people use, such as a reverse proxy's.")
+  private Optional<String> publicUrl = Optional.empty();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "With --shared: directory for a generated identity and certificate (default:"
+              + " ~/.local/state/skerry/console/CLUSTER).")
+  private Optional<String> directory = Optional.empty();
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Override
   public Integer call() throws IOException {
+    if (shared ? linkFile.isPresent() : publicUrl.or(() -> directory).isPresent()) {
+      throw CommandException.usage(
+          shared
+              ? "--link-file cannot be used with --shared"
+              : "--public-url and --dir need --shared");
+    }
+    if (shared) {
+      serveAllUsers();
+      return ExitCode.DONE;
+    }
     ListenAddress address = address();
     Optional<Path> file = linkFile.map(context()::localFile);
     Connections connections = new Connections(context());
@@ -90,6 +129,39 @@ public final class ConsoleCommand extends Subcommand {
       }
     }
     return ExitCode.DONE;
+  }
+
+  private void serveAllUsers() throws IOException {
+    ConsoleConfig config;
+    try {
+      var tls =
+          new GatewayConfig.Tls(
+              certificateFile.map(context()::localFile), keyFile.map(context()::localFile));
+      config =
+          new ConsoleConfig(
+              true, HostPort.parse(listen.orElse(DEFAULT_SHARED_ADDRESS)), tls, publicUrl);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
+    ClientConfig caller = new Connections(context()).configFor(List.of());
+    Path dir =
+        directory
+            .map(context()::normalizedPath)
+            .orElseGet(
+                () -> context().stateDirectory().resolve("console").resolve(caller.cluster()));
+    ClientConfig identity = GatewayIdentity.obtain(caller, dir);
+    GatewayListener listener = GatewayListener.of(config, dir, Optional.empty(), List.of());
+    try (CancelOnSignal signal = new CancelOnSignal();
+        SharedConsole console = new SharedConsole(identity, listener)) {
+      boolean announced = false;
+      while (!signal.await(announced ? POLL_INTERVAL : Duration.ZERO)) {
+        if (!announced && console.awaitReady(POLL_INTERVAL)) {
+          announced = true;
+          listener.selfSigned().ifPresent(it -> terminal().note("Browsers must trust " + it));
+          print(console.url());
+        }
+      }
+    }
   }
 
   private ListenAddress address() throws IOException {

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.daemon.config.GatewayConfig;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.provision.join.GatewayIdentity;
 import io.skerry.s3.service.S3Listener;
@@ -118,7 +119,7 @@ final class S3Serve extends Subcommand {
       return new S3Config(
           true,
           HostPort.parse(listen),
-          new S3Config.Tls(
+          new GatewayConfig.Tls(
               certificateFile.map(context()::localFile), keyFile.map(context()::localFile)),
           publicUrl,
           domain,

@@ -1,6 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
@@ -101,7 +102,7 @@ public final class JoinCommand extends Subcommand {
         Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
     switch (TokenJoin.join(context().processEnvironment(), text, options, timeout)) {
       case TokenJoin.Server server -> printServer(server);
-      case TokenJoin.User user -> printUser(user.identity(), user.role());
+      case TokenJoin.User user -> printUser(context(), user.identity(), user.role());
     }
     return ExitCode.DONE;
   }
@@ -129,28 +130,29 @@ public final class JoinCommand extends Subcommand {
                         .formatted(other, identity.cluster(), identity.configFile())));
   }
 
-  private void printUser(RegisteredIdentity identity, Role role) {
-    printOtherDefault(context().terminal(), identity);
-    printLine("joined " + identity.cluster() + " as " + identity.name());
-    printLine("configuration file: " + identity.configFile().toAbsolutePath());
-    String command = context().command();
-    if (!isDefault(identity)) {
+  static void printUser(CommandContext context, RegisteredIdentity identity, Role role) {
+    Terminal terminal = context.terminal();
+    printOtherDefault(terminal, identity);
+    terminal.line("joined " + identity.cluster() + " as " + identity.name());
+    terminal.line("configuration file: " + identity.configFile().toAbsolutePath());
+    String command = context.command();
+    if (!isDefault(context, identity)) {
       command += " -C " + identity.cluster() + " --as " + identity.name();
-      printLine("commands here use another cluster or identity unless you select this one");
+      terminal.line("commands here use another cluster or identity unless you select this one");
     }
     if (role == Role.GATEWAY) {
-      printLine("start the gateway with: " + command + " s3 serve");
+      terminal.line("start the gateway with: " + command + " s3 serve");
       return;
     }
-    printLine("next, keep a local folder in sync with a directory that is shared with you:");
-    printLine("  " + command + " sync add ~/FOLDER /NAMESPACE/PATH");
+    terminal.line("next, keep a local folder in sync with a directory that is shared with you:");
+    terminal.line("  " + command + " sync add ~/FOLDER /NAMESPACE/PATH");
   }
 
-  private boolean isDefault(RegisteredIdentity identity) {
+  private static boolean isDefault(CommandContext context, RegisteredIdentity identity) {
     try {
-      Profile selected = new Connections(context()).select(Optional.empty());
+      Profile selected = new Connections(context).select(Optional.empty());
       return selected.name().equals(identity.cluster())
-          && context()
+          && context
               .variable("SKERRY_AS")
               .or(selected::identity)
               .orElse("")

@@ -20,10 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the identity with which an S3 gateway runs. A gateway never serves as an administrator.
+/// Finds the identity with which an S3 gateway or a shared console runs. A gateway never serves as
+/// an administrator.
 public final class GatewayIdentity {
   /// The name of the gateways that are set up automatically.
-  public static final String NAME = "s3-gateway";
+  public static final String NAME = "gateway";
 
   /// The subdirectory of an identity that was issued automatically.
   public static final String DIRECTORY = "identity";
@@ -47,7 +48,7 @@ public final class GatewayIdentity {
     }
     if (!role.equals(Optional.of(Role.ADMIN))) {
       throw ProvisionException.of(
-          "only an administrator or a gateway can serve S3; pass --as admin, or join with a token"
+          "only an administrator or a gateway can serve other users; pass --as admin, or join with a token"
               + " from: skerry token create gateway NAME");
     }
     Path files = dir.resolve(DIRECTORY);

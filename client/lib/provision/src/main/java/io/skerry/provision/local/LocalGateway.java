@@ -3,6 +3,8 @@ package io.skerry.provision.local;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.daemon.config.ConfigTemplate;
+import io.skerry.daemon.config.ConsoleConfig;
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
@@ -16,12 +18,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The files of the S3 gateway of a standalone server or local cluster.
+/// The files of the S3 gateway and the shared console of a standalone server or local cluster.
 public record LocalGateway(LocalLayout layout) {
   static final String DIRECTORY = "gateway";
 
   private static final int PORT_OFFSET = 30;
   private static final int STATUS_PORT_OFFSET = 32;
+  private static final int CONSOLE_PORT_OFFSET = 40;
   private static final int MAX_PORT = 65_535;
 
   public Path dir() {
@@ -43,12 +46,30 @@ public record LocalGateway(LocalLayout layout) {
           Map.of(
               "listen", freeAddress(first + PORT_OFFSET),
               "statusListen", freeAddress(first + STATUS_PORT_OFFSET));
-      NodeFiles.createPrivateDir(dir());
-      Files.createDirectories(dir().resolve("conf"));
-      DurableFiles.replace(
-          configFile(), ConfigTemplate.render(S3Config.class, values), FileProtection.READABLE);
+      create(configFile(), ConfigTemplate.render(S3Config.class, values));
     }
     return S3Config.read(configFile());
+  }
+
+  public Path consoleConfigFile() {
+    return configFile().resolveSibling("console.yaml");
+  }
+
+  /// Like [#configure], for the console. It is reachable from other machines if the cluster is.
+  public ConsoleConfig configureConsole() throws IOException {
+    if (!Files.exists(consoleConfigFile())) {
+      int port = freeAddress(firstServer().port() + CONSOLE_PORT_OFFSET).port();
+      String host = MetadataConfig.read(layout.config(firstServer())).listen().host();
+      Map<String, HostPort> values = Map.of("listen", new HostPort(host, port));
+      create(consoleConfigFile(), ConfigTemplate.render(ConsoleConfig.class, values));
+    }
+    return ConsoleConfig.read(consoleConfigFile());
+  }
+
+  private void create(Path file, String text) throws IOException {
+    NodeFiles.createPrivateDir(dir());
+    Files.createDirectories(dir().resolve("conf"));
+    DurableFiles.replace(file, text, FileProtection.READABLE);
   }
 
   private static HostPort freeAddress(int preferred) {
@@ -75,7 +96,9 @@ public record LocalGateway(LocalLayout layout) {
 
   /// Returns the gateway's identity, which the cluster's administrator issues if necessary.
   public ClientConfig identity() throws IOException {
-    return GatewayIdentity.obtain(
-        new LocalClusterFile(layout.dir()).profile().clientConfig(Optional.of("admin")), dir());
+    synchronized (LocalGateway.class) { // the gateway and the console share it
+      return GatewayIdentity.obtain(
+          new LocalClusterFile(layout.dir()).profile().clientConfig(Optional.of("admin")), dir());
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.skerry.console.api;
 
-import io.skerry.client.config.ClientConfig;
 import io.skerry.console.http.Routes;
 import io.skerry.transport.security.PeerIdentity;
 
@@ -10,11 +9,7 @@ public final class SessionRoutes {
 
   private final Session session;
 
-  public SessionRoutes(ClientConfig config) {
-    PeerIdentity identity =
-        PeerIdentity.of(config.tls().chain().getFirst())
-            .orElseThrow(
-                () -> new IllegalArgumentException("the certificate has no Skerry identity"));
+  public SessionRoutes(PeerIdentity identity) {
     session = new Session(identity.name(), identity.role().label(), identity.cluster());
   }
 

@@ -26,6 +26,11 @@ public final class ApiException extends RuntimeException {
     return new ApiException(HttpStatus.BAD_REQUEST_400, "INVALID_ARGUMENT", message);
   }
 
+  /// Creates the failure that makes the browser show the sign-in page.
+  public static ApiException noSession(String message) {
+    return new ApiException(HttpStatus.UNAUTHORIZED_401, "NO_SESSION", message);
+  }
+
   static ApiException of(Throwable failure) {
     return switch (failure) {
       case ApiException e -> e;
@@ -54,6 +59,10 @@ public final class ApiException extends RuntimeException {
       case UNAVAILABLE -> HttpStatus.SERVICE_UNAVAILABLE_503;
       default -> HttpStatus.BAD_GATEWAY_502;
     };
+  }
+
+  boolean isUnauthenticated() {
+    return code.equals(ErrorCode.UNAUTHENTICATED.name());
   }
 
   int status() {

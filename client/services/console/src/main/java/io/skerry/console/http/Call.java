@@ -2,7 +2,10 @@ package io.skerry.console.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
@@ -44,6 +47,23 @@ public final class Call {
   /// Returns the body as a stream, which fails if the browser disconnects early. Call only once.
   public InputStream body() {
     return Content.Source.asInputStream(request);
+  }
+
+  /// Returns a short description of the caller for listings, such as "Firefox on Linux".
+  public String browser() {
+    String agent = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.USER_AGENT), "");
+    // Each browser and system also names those that it imitates, which come later in these lists.
+    String name =
+        Stream.of("Edg", "Firefox", "Chrome", "Safari")
+            .filter(agent::contains)
+            .findFirst()
+            .orElse("Browser");
+    return name.replace("Edg", "Edge")
+        + Stream.of("Android", "iPhone", "iPad", "Windows", "Mac", "Linux")
+            .filter(agent::contains)
+            .findFirst()
+            .map(" on "::concat)
+            .orElse("");
   }
 
   /// Returns the declared length of the body in bytes, or -1 if it is unknown.

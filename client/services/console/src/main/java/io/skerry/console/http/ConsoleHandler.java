@@ -1,12 +1,16 @@
 package io.skerry.console.http;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.json.Json;
+import io.skerry.web.GatewayListener;
 import io.skerry.web.ListenAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -18,24 +22,29 @@ import org.eclipse.jetty.util.Callback;
 
 /// Checks the host, origin and session of each request, and dispatches it (ADR 0040).
 public final class ConsoleHandler extends Handler.Abstract {
-  private static final int MAX_CALLS = 64;
-  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
   private static final String DOWNLOADS = "/download/";
   private static final String BEARER = "Bearer ";
+  private static final int MAX_TICKETS = 4096;
+  private static final Duration TICKET_LIFETIME = Duration.ofMinutes(1);
 
   record Token(String token) {}
 
-  private final CallLimiter limiter = new CallLimiter(MAX_CALLS, QUERY_TIMEOUT);
-  private final ListenAddress address;
-  private final Routes routes;
-  private final Sessions sessions;
+  /// @param routes those whose client the download uses
+  private record Ticket(String session, Routes routes, Download download) {}
+
+  private final Cache<String, Ticket> tickets =
+      Caffeine.newBuilder().maximumSize(MAX_TICKETS).expireAfterWrite(TICKET_LIFETIME).build();
+  private final GatewayListener listener;
+  private final Routes anonymous;
+  private final Authenticator sessions;
   private final Assets assets;
   private final HttpFields securityHeaders;
 
-  public ConsoleHandler(ListenAddress address, Routes routes, Sessions sessions)
+  /// @param anonymous the endpoints that need no session
+  public ConsoleHandler(GatewayListener listener, Routes anonymous, Authenticator sessions)
       throws IOException {
-    this.address = address;
-    this.routes = routes;
+    this.listener = listener;
+    this.anonymous = anonymous;
     this.sessions = sessions;
     assets = new Assets();
     securityHeaders =
@@ -73,17 +82,34 @@ public final class ConsoleHandler extends Handler.Abstract {
 
   private void checkHostAndOrigin(Request request) {
     String host = request.getHeaders().get(HttpHeader.HOST);
-    if (host == null || !address.allowsHost(Request.getServerName(request))) {
+    ListenAddress address = listener.address();
+    String name = Request.getServerName(request);
+    if (host == null
+        || !(address.allowsHost(name)
+            || listener
+                .publicUrl()
+                .filter(it -> it.getHost().equalsIgnoreCase(name))
+                .isPresent())) {
       throw new ApiException(
           HttpStatus.MISDIRECTED_REQUEST_421,
           "WRONG_HOST",
           "The console is not served under this host name");
     }
     String origin = request.getHeaders().get(HttpHeader.ORIGIN);
-    if (origin != null && !origin.equalsIgnoreCase(address.scheme() + "://" + host)) {
+    if (origin != null
+        && !origin.equalsIgnoreCase(address.scheme() + "://" + host)
+        && !isPublicOrigin(origin)) {
       throw new ApiException(
           HttpStatus.FORBIDDEN_403, "WRONG_ORIGIN", "Cross-origin requests are not allowed");
     }
+  }
+
+  /// Behind a proxy, the scheme or port can differ from the listener's.
+  private boolean isPublicOrigin(String origin) {
+    return listener
+        .publicUrl()
+        .filter(it -> it.toString().replaceAll("(:443)?/?$", "").equalsIgnoreCase(origin))
+        .isPresent();
   }
 
   private void dispatch(Request request, Response response) throws Exception {
@@ -91,47 +117,75 @@ public final class ConsoleHandler extends Handler.Abstract {
     if (path.startsWith("/api/") || !request.getMethod().equals("GET")) {
       sendJson(response, callApi(request.getMethod() + " " + path, request));
     } else if (path.startsWith(DOWNLOADS)) {
-      Download download =
-          sessions
-              .redeem(path.substring(DOWNLOADS.length()))
-              .orElseThrow(() -> notFound("This download link has expired or was already used"));
-      limiter.run(
-          () -> {
-            download.send(response);
-            return download;
-          });
+      download(path.substring(DOWNLOADS.length()), response);
     } else {
       Assets.Asset asset = assets.find(path).orElseThrow(() -> notFound("No such page"));
       send(response, asset.type(), asset.content());
     }
   }
 
+  private void download(String token, Response response) throws Exception {
+    ApiException expired = notFound("This download link has expired or was already used");
+    Ticket ticket = Optional.ofNullable(tickets.asMap().remove(token)).orElseThrow(() -> expired);
+    try (Authenticator.Access access = sessions.open(ticket.session())) {
+      if (!access.routes().equals(ticket.routes())) {
+        throw expired;
+      }
+      ticket
+          .routes()
+          .limiter()
+          .run(
+              () -> {
+                ticket.download().send(response);
+                return ticket;
+              });
+    } catch (ApiException e) {
+      throw e.status() == HttpStatus.UNAUTHORIZED_401 ? expired : e;
+    }
+  }
+
   private Object callApi(String route, Request request) throws Exception {
     Call call = new Call(request);
+    String token = bearerToken(request);
+    if (anonymous.find(route).isPresent()) {
+      return run(anonymous, route, call);
+    }
     if (route.equals("POST /api/login")) {
       // The token is a header, so that no body is read before authentication.
-      return sessions
-          .logIn(bearerToken(request))
-          .map(Token::new)
-          .orElseThrow(() -> noSession("This login link has expired or was already used"));
+      return new Token(sessions.logIn(token, call.browser()));
     }
-    String session = bearerToken(request);
-    if (!sessions.isValid(session)) {
-      throw noSession("Your session has ended");
+    try (Authenticator.Access access = sessions.open(token)) {
+      if (route.equals("POST /api/logout")) {
+        sessions.logOut(token);
+        return Map.of();
+      }
+      try {
+        Object result = run(access.routes(), route, call);
+        return result instanceof Download download
+            ? newTicket(new Ticket(token, access.routes(), download))
+            : result;
+      } catch (IOException | RuntimeException e) {
+        if (ApiException.of(e).isUnauthenticated()) {
+          access.refused();
+          sessions.open(token).close(); // fails if the session has ended
+        }
+        throw e;
+      }
     }
-    if (route.equals("POST /api/logout")) {
-      sessions.logOut(session);
-      return Map.of();
-    }
+  }
+
+  private static Object run(Routes routes, String route, Call call) throws Exception {
     Routes.Endpoint<?> endpoint =
         routes.find(route).orElseThrow(() -> notFound("No such endpoint"));
-    Object result =
-        route.startsWith("GET ")
-            ? limiter.query(() -> endpoint.handle(call))
-            : limiter.run(() -> endpoint.handle(call));
-    return result instanceof Download download
-        ? Map.of("url", DOWNLOADS + sessions.newTicket(session, download))
-        : result;
+    return route.startsWith("GET ")
+        ? routes.limiter().query(() -> endpoint.handle(call))
+        : routes.limiter().run(() -> endpoint.handle(call));
+  }
+
+  private Map<String, String> newTicket(Ticket ticket) {
+    String token = TokenStore.newToken();
+    tickets.put(token, ticket);
+    return Map.of("url", DOWNLOADS + token);
   }
 
   private static String bearerToken(Request request) {
@@ -157,9 +211,5 @@ public final class ConsoleHandler extends Handler.Abstract {
 
   private static ApiException notFound(String message) {
     return new ApiException(HttpStatus.NOT_FOUND_404, "NOT_FOUND", message);
-  }
-
-  private static ApiException noSession(String message) {
-    return new ApiException(HttpStatus.UNAUTHORIZED_401, "NO_SESSION", message);
   }
 }

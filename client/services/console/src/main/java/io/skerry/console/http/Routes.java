@@ -1,15 +1,20 @@
 package io.skerry.console.http;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /// The table of API endpoints, filled before the server starts. Paths match exactly. Every endpoint
-/// requires a session and runs on a virtual thread.
+/// runs on a virtual thread. Each table has its own limit of concurrent calls.
 public final class Routes {
+  private static final int MAX_CALLS = 64;
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+
   private final Map<String, Endpoint<?>> endpoints = new TreeMap<>();
+  private final CallLimiter limiter = new CallLimiter(MAX_CALLS, QUERY_TIMEOUT);
 
   /// Handles a request and returns a value to send as JSON.
   public interface Endpoint<T> {
@@ -49,6 +54,10 @@ public final class Routes {
   /// Returns the method and path of each endpoint, such as `GET /api/session`.
   public List<String> list() {
     return List.copyOf(endpoints.keySet());
+  }
+
+  CallLimiter limiter() {
+    return limiter;
   }
 
   Optional<Endpoint<?>> find(String route) {

@@ -2,31 +2,28 @@ package io.skerry.console.http;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 
-/// Login tokens, sessions and download tickets, all in memory. Thread-safe.
-public final class Sessions {
+/// The login tokens and sessions of a personal console, which all have the same endpoints. They are
+/// in memory, so that signing in needs no server. Thread-safe.
+public final class Sessions implements Authenticator {
   /// How long an unused login token is valid.
   public static final Duration LOGIN_LIFETIME = Duration.ofMinutes(10);
 
   private static final Duration SESSION_LIFETIME = Duration.ofHours(12);
-  private static final Duration TICKET_LIFETIME = Duration.ofMinutes(1);
 
-  private record Ticket(String session, Download download) {}
+  private final TokenStore<Routes> logins;
+  private final TokenStore<Routes> sessions;
+  private final Routes routes;
 
-  private final TokenStore<Boolean> logins;
-  private final TokenStore<Boolean> sessions;
-  private final TokenStore<Ticket> tickets;
-
-  public Sessions(InstantSource clock) {
+  public Sessions(Routes routes, InstantSource clock) {
+    this.routes = routes;
     logins = new TokenStore<>(LOGIN_LIFETIME, clock);
     sessions = new TokenStore<>(SESSION_LIFETIME, clock);
-    tickets = new TokenStore<>(TICKET_LIFETIME, clock);
   }
 
   /// Returns a secret that can be exchanged for one session.
   public String newLoginToken() {
-    return logins.issue(true);
+    return logins.issue(routes);
   }
 
   /// Returns whether a login token is unused and has not expired.
@@ -34,23 +31,24 @@ public final class Sessions {
     return logins.find(loginToken).isPresent();
   }
 
-  Optional<String> logIn(String loginToken) {
-    return logins.take(loginToken).map(sessions::issue);
+  @Override
+  public String logIn(String loginToken, String browser) {
+    return logins
+        .take(loginToken)
+        .map(sessions::issue)
+        .orElseThrow(
+            () -> ApiException.noSession("This login link has expired or was already used"));
   }
 
-  boolean isValid(String session) {
-    return sessions.find(session).isPresent();
+  @Override
+  public Access open(String token) {
+    Routes found =
+        sessions.find(token).orElseThrow(() -> ApiException.noSession("Your session has ended"));
+    return () -> found;
   }
 
-  void logOut(String session) {
-    sessions.take(session);
-  }
-
-  String newTicket(String session, Download download) {
-    return tickets.issue(new Ticket(session, download));
-  }
-
-  Optional<Download> redeem(String ticket) {
-    return tickets.take(ticket).filter(it -> isValid(it.session())).map(Ticket::download);
+  @Override
+  public void logOut(String token) {
+    sessions.take(token);
   }
 }

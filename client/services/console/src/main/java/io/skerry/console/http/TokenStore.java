@@ -33,10 +33,14 @@ final class TokenStore<T> {
     this.clock = clock;
   }
 
-  synchronized String issue(T value) {
+  static String newToken() {
     byte[] secret = new byte[32];
     RANDOM.nextBytes(secret);
-    String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+  }
+
+  synchronized String issue(T value) {
+    String token = newToken();
     if (entries.size() == MAX_TOKENS) {
       entries.removeFirst();
     }

@@ -1,16 +1,18 @@
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
-import { session, signIn, signOut } from './lib/api.js';
+import { session, signIn, signOut, site } from './lib/api.js';
 import { html } from './lib/html.js';
 import { useQuery } from './lib/query.js';
 import { isOperator, ROLE_TITLES, seesCluster } from './lib/roles.js';
 import { href, route } from './lib/router.js';
 import { theme, toggleTheme } from './lib/theme.js';
+import { ConnectPage } from './pages/connect.js';
 import { FilesPage } from './pages/files.js';
 import { UploadPanel } from './pages/files/uploads.js';
 import { NamespacesPage } from './pages/namespaces.js';
 import { NodesPage } from './pages/nodes.js';
 import { OverviewPage } from './pages/overview.js';
+import { LoginLinkPage, SignInPage } from './pages/sign-in.js';
 import { SyncPage } from './pages/sync.js';
 import { UsersPage } from './pages/users.js';
 import { Button, ErrorState, Notice, PageHeader } from './ui/components.js';
@@ -28,6 +30,7 @@ const PAGES = [
   { id: 'sync', title: 'Sync and mirrors', userTitle: 'Sync', icon: 'sync', view: SyncPage, own: '/api/sync-jobs' },
   { id: 'namespaces', title: 'Namespaces', icon: 'layers', view: NamespacesPage, own: '/api/namespaces/owned' },
   { id: 'users', title: 'Users and groups', icon: 'users', view: UsersPage, allowed: seesCluster },
+  { id: 'connect', title: 'Connect a device', view: ConnectPage, allowed: () => site.get().shared },
 ];
 
 const message = (title, text) => ({ title, view: () => html`<${PageHeader} title=${title} description=${text} />` });
@@ -105,28 +108,15 @@ function Shell({ identity, page, params }) {
     <${Overlays} />`;
 }
 
-const SignedOut = ({ reason }) => html`
-  <main class="signed-out card stack">
-    <img src="/logo.svg" alt="" />
-    <h1>Sign in to Skerry</h1>
-    ${reason && html`<${Notice}>${reason}.<//>`}
-    <p class="muted">
-      Open the login link that <code>skerry console</code> printed. For a new link, press Enter in its terminal.
-    </p>
-  </main>`;
-
 function App() {
   const { page, params } = route.use();
   const identity = session.use();
-  const loggingIn = page === 'login';
-  useLayoutEffect(() => {
-    if (loggingIn) signIn(params.token).then(() => location.replace(href('overview')));
-    else if (!identity) signIn();
-  }, [loggingIn]);
-  if (!identity || loggingIn) return null;
+  useLayoutEffect(() => void signIn(), []);
+  if (!identity) return null;
+  if (page === 'login') return html`<${LoginLinkPage} token=${params.token} />`;
   return identity.user
     ? html`<${Shell} key="${identity.role}/${identity.user}" identity=${identity} page=${page} params=${params} />`
-    : html`<${SignedOut} reason=${identity.reason} />`;
+    : html`<${SignInPage} identity=${identity} />`;
 }
 
 render(html`<${App} />`, document.getElementById('app'));

@@ -2,7 +2,6 @@ package io.skerry.s3.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -13,14 +12,11 @@ import io.skerry.client.s3.Gateway.Proof;
 import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
+import io.skerry.web.ClientCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /// Verifies signatures, and keeps a client for each access key in use. Thread-safe.
 ///
@@ -46,25 +42,16 @@ public final class KeyCache implements AutoCloseable {
           .expireAfterWrite(LOGIN_LIFETIME)
           .scheduler(Scheduler.systemScheduler())
           .build();
-  private final Cache<String, SharedClient> clients =
-      Caffeine.newBuilder()
-          .maximumSize(MAX_CLIENTS)
-          .expireAfterAccess(CLIENT_IDLE_TIMEOUT)
-          .scheduler(Scheduler.systemScheduler())
-          .evictionListener(KeyCache::evicted)
-          .build();
+  private final ClientCache<KeyClient> clients =
+      new ClientCache<>(MAX_CLIENTS, CLIENT_IDLE_TIMEOUT, it -> it.skerry().close());
+
+  /// @param newest the login whose proof renews the client's certificate
+  private record KeyClient(AtomicReference<Login> newest, Skerry skerry) {}
 
   private record Scope(String accessKeyId, String scope) {}
 
   public KeyCache(Gateway gateway) {
     this.gateway = gateway;
-  }
-
-  private static void evicted(
-      @Nullable String accessKeyId, @Nullable SharedClient client, RemovalCause cause) {
-    if (client != null) {
-      Thread.startVirtualThread(client::release);
-    }
   }
 
   /// Verifies a signature and returns its signer, which the caller must close.
@@ -82,9 +69,9 @@ public final class KeyCache implements AutoCloseable {
     if (!proof.scope().isEmpty()) {
       logins.put(scope, login);
     }
-    SharedClient client = retain(proof.accessKeyId(), login);
-    client.newest.set(login);
-    return new Caller(signature, login, client);
+    ClientCache<KeyClient>.Entry entry = retain(proof.accessKeyId(), login);
+    entry.client().newest().set(login);
+    return new Caller(signature, login, entry);
   }
 
   private Login logIn(Proof proof) throws IOException {
@@ -107,44 +94,36 @@ public final class KeyCache implements AutoCloseable {
     return S3Error.INVALID_ACCESS_KEY_ID.because("The access key is unknown, revoked or expired.");
   }
 
-  private SharedClient retain(String accessKeyId, Login login) {
-    while (true) {
-      SharedClient client = clients.get(accessKeyId, _ -> new SharedClient(gateway, login));
-      if (client.retain()) {
-        return client;
-      }
-    }
+  private ClientCache<KeyClient>.Entry retain(String accessKeyId, Login login) {
+    return clients.get(
+        accessKeyId,
+        () -> {
+          var newest = new AtomicReference<>(login);
+          return new KeyClient(newest, gateway.connect(newest::get));
+        });
   }
 
   /// Returns the number of keys that have a client.
   public long size() {
-    return clients.estimatedSize();
+    return clients.size();
   }
 
   /// Closes each client as soon as no request uses it.
   @Override
   public void close() {
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      clients.asMap().forEach((key, client) -> threads.execute(() -> remove(key, client)));
-    }
-  }
-
-  private void remove(String accessKeyId, SharedClient client) {
-    if (clients.asMap().remove(accessKeyId, client)) {
-      client.release();
-    }
+    clients.close();
   }
 
   /// The verified signer of one request.
   public final class Caller implements AutoCloseable {
     private final Signature signature;
     private final Login login;
-    private final SharedClient client;
+    private final ClientCache<KeyClient>.Entry entry;
 
-    private Caller(Signature signature, Login login, SharedClient client) {
+    private Caller(Signature signature, Login login, ClientCache<KeyClient>.Entry entry) {
       this.signature = signature;
       this.login = login;
-      this.client = client;
+      this.entry = entry;
     }
 
     public String user() {
@@ -153,7 +132,7 @@ public final class KeyCache implements AutoCloseable {
 
     /// Returns the file API, which acts with the caller's key.
     public FileSystem files() {
-      return client.skerry.files();
+      return entry.client().skerry().files();
     }
 
     /// Returns the verifier for a signed body; empty for Signature Version 2.
@@ -167,39 +146,12 @@ public final class KeyCache implements AutoCloseable {
     public void forget() {
       String accessKeyId = signature.proof().accessKeyId();
       logins.asMap().keySet().removeIf(it -> it.accessKeyId.equals(accessKeyId));
-      remove(accessKeyId, client);
+      entry.evict();
     }
 
     @Override
     public void close() {
-      client.release();
-    }
-  }
-
-  /// Counts references: one for the cache and one for each request.
-  private static final class SharedClient {
-    private final AtomicReference<Login> newest;
-    private final AtomicInteger references = new AtomicInteger(1);
-    private final Skerry skerry;
-
-    SharedClient(Gateway gateway, Login login) {
-      newest = new AtomicReference<>(login);
-      skerry = gateway.connect(newest::get);
-    }
-
-    /// Returns false if the client is already closed.
-    boolean retain() {
-      return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
-    }
-
-    void release() {
-      if (references.decrementAndGet() == 0) {
-        try {
-          skerry.close();
-        } catch (RejectedExecutionException e) {
-          // The gateway's client, whose threads this one shares, has closed. The sessions expire.
-        }
-      }
+      entry.close();
     }
   }
 }

@@ -7,6 +7,9 @@ const TOKEN_KEY = 'skerry.session';
 /** `{ user, role, cluster }` when signed in, `{ reason }` when signed out, and undefined at startup. */
 export const session = createStore();
 
+/** `{ shared }`, and for a shared console `{ url, loginCommand }`. Known before the session is. */
+export const site = createStore({});
+
 export class ApiError extends Error {
   constructor(status, { code, message }) {
     // Messages quote file names, which must not reorder the text around them.
@@ -15,6 +18,9 @@ export class ApiError extends Error {
     this.code = code;
   }
 }
+
+const disconnected = () =>
+  site.get().shared ? 'Check your network connection' : 'Check that "skerry console" is still running';
 
 /** Uses XMLHttpRequest because fetch cannot report upload progress. */
 function request(method, url, { body, signal, onProgress, token = localStorage.getItem(TOKEN_KEY) }) {
@@ -33,7 +39,7 @@ function request(method, url, { body, signal, onProgress, token = localStorage.g
       reject(error);
     };
     xhr.onerror = () =>
-      reject(new ApiError(0, { code: 'DISCONNECTED', message: 'Check that "skerry console" is still running' }));
+      reject(new ApiError(0, { code: 'DISCONNECTED', message: disconnected() }));
     xhr.onabort = () => reject(new DOMException('Canceled', 'AbortError'));
     xhr.onloadend = () => signal?.removeEventListener('abort', abort);
     signal?.addEventListener('abort', abort);
@@ -65,6 +71,7 @@ function endSession(reason) {
 export async function signIn(token) {
   let reason;
   try {
+    if (site.get().shared === undefined) site.set(await get('/api/console'));
     if (token) localStorage.setItem(TOKEN_KEY, (await request('POST', '/api/login', { token })).token);
   } catch (error) {
     reason = error.message;
@@ -72,16 +79,18 @@ export async function signIn(token) {
   try {
     session.set(localStorage.getItem(TOKEN_KEY) ? await get('/api/session') : { reason });
   } catch (error) {
-    session.set({ reason: reason ?? error.message });
+    // The stored session may outlast an outage.
+    session.set({ reason: reason ?? error.message, retry: error.status !== 401 });
   }
+  return reason;
 }
 
 export async function signOut() {
-  try {
-    await post('/api/logout');
-  } finally {
-    endSession('You have signed out');
-  }
+  const failure = await post('/api/logout').then(() => null, (error) => error);
+  const unconfirmed = failure && failure.status !== 401 && site.get().shared;
+  endSession(unconfirmed
+    ? 'You have signed out here, but the server did not confirm it; revoke this session on your account page'
+    : 'You have signed out');
 }
 
 // Follow sign-in and sign-out in other tabs.

@@ -1,0 +1,115 @@
+package io.skerry.console;
+
+import io.skerry.client.ConsoleGateway;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.ApiException;
+import io.skerry.console.http.Call;
+import io.skerry.console.http.Routes;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.PeerIdentity;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/// Connects a device, in the manner of RFC 8628: `skerry login` polls with a secret and shows a
+/// code that is derived from it, and a signed-in person types that code. The next poll receives a
+/// join token. State exists only while a confirmation waits for that poll, so anonymous callers can
+/// fill no memory. Thread-safe.
+public final class DeviceLogin {
+  /// The endpoint that a device polls, with the parameter `secret`.
+  public static final String POLL_PATH = "/api/device/poll";
+
+  /// Crockford's base 32, which has no letters that resemble digits.
+  private static final String ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+  private static final int CODE_LENGTH = 12;
+  private static final int GROUP_LENGTH = 4;
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration TOKEN_TTL = Duration.ofMinutes(5);
+
+  /// Each confirmation, by code, receives the reply that the device's poll is waiting for.
+  private final Map<String, CompletableFuture<CompletableFuture<String>>> confirmations =
+      new ConcurrentHashMap<>();
+
+  /// @param privileged whether the device gets the session's role instead of the user role
+  record Confirmation(String code, boolean privileged) {}
+
+  /// @param token the join token; empty until the code is confirmed
+  record Poll(String token) {}
+
+  DeviceLogin() {}
+
+  /// Returns the code for a device's random secret, such as `7K2M-X09Q-4TDB`.
+  public static String code(String secret) {
+    byte[] hash;
+    try {
+      hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+    StringBuilder code = new StringBuilder();
+    for (int i = 0; i < CODE_LENGTH; i++) {
+      code.append(i > 0 && i % GROUP_LENGTH == 0 ? "-" : "");
+      code.append(ALPHABET.charAt(Math.floorMod(hash[i], ALPHABET.length())));
+    }
+    return code.toString();
+  }
+
+  private static String normalize(String code) {
+    return code.toUpperCase(Locale.ROOT)
+        .replaceAll("[-\\s]", "")
+        .replace('O', '0')
+        .replaceAll("[IL]", "1");
+  }
+
+  void registerAnonymous(Routes routes) {
+    routes.post(POLL_PATH, this::poll);
+  }
+
+  void register(Routes routes, ConsoleGateway.Visitor visitor) {
+    routes.action("/api/device/confirm", call -> confirm(call.json(Confirmation.class), visitor));
+  }
+
+  private Poll poll(Call call) {
+    var confirmation = confirmations.remove(normalize(code(call.query("secret"))));
+    var token = new CompletableFuture<String>();
+    return new Poll(confirmation != null && confirmation.complete(token) ? token.join() : "");
+  }
+
+  private void confirm(Confirmation request, ConsoleGateway.Visitor visitor)
+      throws SkerryException {
+    String code = normalize(request.code());
+    var confirmation = new CompletableFuture<CompletableFuture<String>>();
+    if (code.length() != CODE_LENGTH || confirmations.putIfAbsent(code, confirmation) != null) {
+      throw unknownCode();
+    }
+    CompletableFuture<String> token;
+    try {
+      token = confirmation.orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      throw unknownCode();
+    } finally {
+      confirmations.remove(code, confirmation);
+    }
+    try {
+      PeerIdentity user = visitor.identity();
+      Role role = request.privileged() ? user.role() : Role.USER;
+      token.complete(
+          visitor.client().cluster().createJoinToken(role, user.name(), "", "", TOKEN_TTL));
+    } finally {
+      token.complete("");
+    }
+  }
+
+  private static ApiException unknownCode() {
+    return ApiException.badRequest(
+        "No device is waiting with this code; compare it with what skerry login shows");
+  }
+}

@@ -1,0 +1,135 @@
+package io.skerry.console;
+
+import io.skerry.client.ConsoleGateway;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.Outage;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.ApiException;
+import io.skerry.console.http.Authenticator;
+import io.skerry.console.http.Routes;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.web.ClientCache;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Keeps a client and its endpoints for each browser session in use. Caching does not delay
+/// revocation, because the metadata servers check the session on every call. Thread-safe.
+final class SharedSessions implements Authenticator, AutoCloseable {
+  private static final int MAX_CLIENTS = 512;
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(30);
+
+  /// Protects the root leader from a flood of invalid tokens.
+  private static final int MAX_CONCURRENT_LOGINS = 16;
+
+  private static final Duration LOGIN_QUEUE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ClientCache<Session> sessions =
+      new ClientCache<>(MAX_CLIENTS, IDLE_TIMEOUT, Session::close);
+  private final Semaphore logins = new Semaphore(MAX_CONCURRENT_LOGINS, /* fair= */ true);
+  private final ConsoleGateway gateway;
+  private final DeviceLogin devices;
+
+  private record Session(Skerry client, ClientApi api) {
+    void close() {
+      api.close();
+      client.close();
+    }
+  }
+
+  private record Use(ClientCache<Session>.Entry entry) implements Access {
+    @Override
+    public Routes routes() {
+      return entry.client().api().routes();
+    }
+
+    @Override
+    public void refused() {
+      entry.evict();
+    }
+
+    @Override
+    public void close() {
+      entry.close();
+    }
+  }
+
+  private interface LeaderCall<T> {
+    T call() throws SkerryException;
+  }
+
+  SharedSessions(ConsoleGateway gateway, DeviceLogin devices) {
+    this.gateway = gateway;
+    this.devices = devices;
+  }
+
+  @Override
+  public String logIn(String loginToken, String browser) throws IOException {
+    return authenticate(() -> gateway.signIn(loginToken, browser));
+  }
+
+  @Override
+  public Access open(String token) throws IOException {
+    var cached = sessions.find(token);
+    if (cached.isPresent()) {
+      return new Use(cached.get());
+    }
+    Session created = session(authenticate(() -> gateway.connect(token)));
+    var entry = sessions.get(token, () -> created);
+    if (!entry.client().equals(created)) {
+      created.close(); // another request was faster
+    }
+    return new Use(entry);
+  }
+
+  private Session session(ConsoleGateway.Visitor visitor) {
+    ClientApi api =
+        new ClientApi(
+            visitor.client(),
+            visitor.identity(),
+            report -> Outage.of(report, "skerry", /* dev= */ false));
+    devices.register(api.routes(), visitor);
+    return new Session(visitor.client(), api);
+  }
+
+  private <T> T authenticate(LeaderCall<T> call) throws IOException {
+    try {
+      if (!logins.tryAcquire(LOGIN_QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new SkerryException(ErrorCode.BUSY, "", "Too many people are signing in; try again");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+    try {
+      return call.call();
+    } catch (SkerryException e) {
+      throw switch (e.errorCode()) {
+        case NOT_FOUND -> throw ApiException.noSession("Your session has ended");
+        case TOKEN_REFUSED -> throw ApiException.noSession(e.reason());
+        default -> e;
+      };
+    } finally {
+      logins.release();
+    }
+  }
+
+  @Override
+  public void logOut(String token) throws IOException {
+    gateway.signOut(token);
+    sessions
+        .find(token)
+        .ifPresent(
+            entry -> {
+              entry.evict();
+              entry.close();
+            });
+  }
+
+  @Override
+  public void close() {
+    sessions.close();
+  }
+}

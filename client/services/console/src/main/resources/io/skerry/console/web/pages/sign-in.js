@@ -1,0 +1,71 @@
+import { useEffect, useState } from 'preact/hooks';
+import { session, signIn, site } from '../lib/api.js';
+import { html } from '../lib/html.js';
+import { href } from '../lib/router.js';
+import { Button, CommandLine, Notice } from '../ui/components.js';
+
+const RETRY_MILLIS = 5000;
+
+const goHome = () => location.replace(href('overview'));
+
+const Frame = ({ title, children }) => html`
+  <main class="signed-out card stack">
+    <img src="/logo.svg" alt="" />
+    <h1>${title}</h1>
+    ${children}
+  </main>`;
+
+/** The page without a session. It keeps the URL, so that the requested page appears after signing in. */
+export function SignInPage({ identity }) {
+  useEffect(() => {
+    const timer = identity.retry && setTimeout(signIn, RETRY_MILLIS);
+    return () => clearTimeout(timer);
+  }, [identity]);
+  return html`
+    <${Frame} title="Sign in to Skerry">
+      ${identity.reason && html`<${Notice}>${identity.reason}.${identity.retry && ' Retrying automatically.'}<//>`}
+      ${site.use().shared ? html`
+        <p class="muted">
+          Open the link in your invitation, or ask an administrator for a new one. If one of your devices is already
+          connected, this command prints a link:
+        </p>
+        <${CommandLine} text="skerry console link" />` : html`
+        <p class="muted">
+          Open the login link that <code>skerry console</code> printed. For a new link, press Enter in its terminal.
+        </p>`}
+    <//>`;
+}
+
+/**
+ * Redeems a one-time link. A shared console asks first: a mail scanner must not use up the link, and another person's
+ * link must not silently switch the account into which files are uploaded.
+ */
+export function LoginLinkPage({ token }) {
+  const { user } = session.use();
+  const { shared } = site.use();
+  const [failure, setFailure] = useState();
+  const [busy, setBusy] = useState(false);
+  async function redeem() {
+    setBusy(true);
+    const reason = await signIn(token);
+    setBusy(false);
+    if (reason && shared) setFailure(reason);
+    else goHome();
+  }
+  useEffect(() => {
+    if (!shared) redeem();
+  }, [token]);
+  return shared && html`
+    <${Frame} title="Sign in to Skerry">
+      ${failure && html`<${Notice} tone="danger">${failure}.<//>`}
+      ${user && !failure && html`
+        <${Notice} tone="warn">
+          You are signed in as ${user}. This link may switch to another account, whose owner would see what you upload.
+        <//>`}
+      <p class="muted">This link works once. On a computer that others use, sign out when you have finished.</p>
+      <div class="row">
+        <${Button} kind="primary" disabled=${busy} onClick=${redeem}>Sign in<//>
+        ${(user || failure) && html`<${Button} onClick=${goHome}>Cancel<//>`}
+      </div>
+    <//>`;
+}
