@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// leader. A link thus survives an editor that replaces its file, but publishes neither a file that
 /// gets the name later nor one that is restored from the trash. Also removes expired links. Not
 /// thread-safe.
-final class LinkMonitor {
+public final class LinkMonitor {
   static final Duration INTERVAL = Duration.ofSeconds(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
@@ -42,13 +42,13 @@ final class LinkMonitor {
   /// The IDs of the links whose target was missing in the previous run.
   private Set<String> missing = Set.of();
 
-  LinkMonitor(LocalGroups groups, RootGroupCache rootCache, InstantSource clock) {
+  public LinkMonitor(LocalGroups groups, RootGroupCache rootCache, InstantSource clock) {
     this.groups = groups;
     this.rootCache = rootCache;
     this.clock = clock;
   }
 
-  void step() throws InterruptedException, ExecutionException, TimeoutException {
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
     Set<String> before = missing;
     missing = new HashSet<>();
     if (!groups.root().isLeader()) {

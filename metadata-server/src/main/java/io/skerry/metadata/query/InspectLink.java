@@ -31,6 +31,10 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
   public record Result(TokenScope scope, Optional<Name> file) {}
 
   public Result execute(StateReader state) throws RejectedException {
+    if (!namespace.roles().linksAllowed()) {
+      throw RejectedException.notPermitted(
+          "/" + namespace.name() + " does not allow links (its setting is links=forbidden)");
+    }
     PathWalk walk = new PathWalk(state, caller);
     Inode found = walk.lookUp(target);
     if (!found.id().isLive()) {
@@ -54,6 +58,10 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
                     RejectedException.invalid(
                         "A link's directory can be at most " + Share.MAX_DEPTH + " levels deep"));
     requireAuthority(state, ancestry, found);
+    if (caller.isConfined() && caller.scope().directory() != directory.value()) {
+      throw RejectedException.notPermitted(
+          "This device is limited to a directory, and can link only to that and the files in it");
+    }
     String path = new LinkLocation(ancestry, file).path(namespace);
     Result result =
         new Result(

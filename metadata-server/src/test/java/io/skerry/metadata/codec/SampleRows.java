@@ -547,6 +547,17 @@ public final class SampleRows {
               CredentialTerms.NONE,
               new Credential.Device("https://s3.example", "", 5)),
           new Credential(
+              "11ff11ff11ff11ff",
+              Role.USER,
+              "alice",
+              1,
+              1_700_000_000_000L,
+              new CredentialTerms("", new TokenScope(true, "home", 17, "/home/a/b"), ""),
+              new Credential.Link(
+                  "11ff".repeat(16),
+                  Optional.of(new Name("b")),
+                  Optional.of(new Credential.Link.Password("0a".repeat(16), "0b".repeat(32))))),
+          new Credential(
               Credential.accessKeyId(-2),
               Role.USER,
               "alice",

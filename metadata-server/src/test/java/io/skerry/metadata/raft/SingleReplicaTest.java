@@ -22,14 +22,19 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.leader.BackgroundTasks;
+import io.skerry.metadata.leader.LinkMonitor;
 import io.skerry.metadata.leader.PeriodicTaskRunner;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rules.permission.Caller;
@@ -39,10 +44,14 @@ import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SyncJobStatus;
+import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,6 +198,59 @@ final class SingleReplicaTest {
 
   /// Returns a cluster map with a higher version than the root group's, so that it is not
   /// overwritten.
+  @Test
+  void linkSurvivesTheReplacementOfItsFileButNotItsAbsence() throws Exception {
+    InstantSource clock = InstantSource.system();
+    GroupReplica root = startLeader(settings(0, "skerry-test"));
+    RootGroupCache rows = new RootGroupCache(root, clock);
+    try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT)) {
+      groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
+      GroupReplica data = groups.data().getFirst();
+      ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+      commit(data, map);
+      put(root, map.namespaces().getFirst());
+      put(root, link("kept", Optional.empty(), Credential.NEVER));
+      put(root, link("expired", Optional.empty(), 1));
+      put(root, link("file", Optional.of(new Name("a")), Credential.NEVER));
+      Dentry file = new Dentry(1, InodeId.ROOT, new Name("a"), new InodeId(9), FileType.REGULAR);
+      LinkMonitor monitor = new LinkMonitor(groups, rows, clock);
+
+      monitor.step();
+      put(data, file);
+      monitor.step();
+      commit(
+          data,
+          state -> {
+            state.delete(file.key());
+            return Outcome.done();
+          });
+      monitor.step();
+      assertEquals(
+          List.of("file", "kept"),
+          rows.current().links("demo").stream().map(Credential::id).toList());
+
+      monitor.step();
+      assertEquals(
+          List.of("kept"), rows.current().links("demo").stream().map(Credential::id).toList());
+      assertTrue(rows.current().isCredentialRevoked("file"));
+    }
+  }
+
+  private static Credential link(String id, Optional<Name> file, long expiresAtMillis) {
+    var terms = new CredentialTerms("", new TokenScope(true, "demo", InodeId.ROOT.value()), "");
+    var detail = new Credential.Link("00", file, Optional.empty());
+    return new Credential(id, Role.USER, "alice", 0, expiresAtMillis, terms, detail);
+  }
+
+  private static void put(GroupReplica replica, Row row) throws Exception {
+    commit(
+        replica,
+        state -> {
+          state.put(row);
+          return Outcome.done();
+        });
+  }
+
   private static ImportClusterMap mapWithBackfillingMember() {
     ImportClusterMap map = MetadataFixture.clusterMapImport(1);
     List<Member> members =

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /// Directories that are shared with users or user groups. Thread-safe.
@@ -46,10 +47,13 @@ public interface Shares {
   /// @param password 8 to 256 characters; empty for none
   /// @param note a description shown in listings
   /// @throws SkerryException NOT_PERMITTED if the namespace forbids links, or unless the caller
-  ///   owns the namespace, or is a writer and owns the target or a directory above it; NOT_FOUND if
-  ///   there is no shared console
+  ///   owns the namespace, or is a writer and owns the target or a directory above it;
+  ///   NOT_SUPPORTED if there is no shared console
   NewLink createLink(String path, Duration ttl, String password, String note)
       throws SkerryException;
+
+  /// Returns why the caller could not create a link to a path; empty if it could.
+  Optional<String> linkRefusal(String path) throws SkerryException;
 
   /// Lists the valid links at, above and below a path, sorted by path. `/` selects all namespaces.
   /// Users see their own, those into namespaces that they own, and those in directories that they

@@ -7,7 +7,6 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
-import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;
@@ -73,11 +72,6 @@ public record CreateCredential(Caller caller, Credential credential) implements 
   }
 
   private void requireNewLink(Overlay state) throws RejectedException {
-    Namespace namespace = CredentialRules.namespaceOf(state, credential);
-    if (!namespace.roles().linksAllowed()) {
-      throw RejectedException.notPermitted(
-          "The setting links=forbidden of /" + namespace.name() + " does not allow share links");
-    }
     if (state.get(credential.key()).isPresent()) {
       throw RejectedException.alreadyExists("This link exists already");
     }

@@ -21,8 +21,11 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.LinkSecrets;
+import io.skerry.proto.rpc.CheckLinkReply;
+import io.skerry.proto.rpc.CheckLinkRequest;
 import io.skerry.proto.rpc.CreateLinkReply;
 import io.skerry.proto.rpc.CreateLinkRequest;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.LinkInfo;
 import io.skerry.proto.rpc.LinkServiceGrpc;
 import io.skerry.proto.rpc.ListLinksReply;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// gRPC handlers that create and list share links. The root group stores a link, and the local
 /// replica of the namespace's group knows its target.
@@ -44,6 +48,13 @@ public final class LinkHandlers implements BindableService {
   private static final Duration MAX_TTL = Duration.ofDays(365);
   private static final int SEED_BYTES = 32;
   private static final int PAGE_SIZE = 500;
+  private static final Set<ErrorCode> REFUSALS =
+      Set.of(
+          ErrorCode.ROLE_REFUSED,
+          ErrorCode.NOT_SUPPORTED,
+          ErrorCode.NOT_PERMITTED,
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.INVALID_ARGUMENT);
 
   private final RequestResolver resolver;
   private final GroupCalls calls;
@@ -60,33 +71,55 @@ public final class LinkHandlers implements BindableService {
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(LinkServiceGrpc.getServiceDescriptor())
         .unary(LinkServiceGrpc.getCreateLinkMethod(), this::create)
+        .unary(LinkServiceGrpc.getCheckLinkMethod(), this::check)
         .unary(LinkServiceGrpc.getListLinksMethod(), this::list)
         .build();
   }
 
-  private CreateLinkReply create(CreateLinkRequest request) {
+  /// A target for which the caller may create a link.
+  private record Approval(Caller caller, InspectLink.Result target, String consoleUrl) {}
+
+  private Approval approve(FileRef file) {
     BlockingPolicy.requireBlockingThread();
-    GroupReplica root = resolver.root();
     if (!isPersonal()) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED, "only a user's own device or browser can create links");
     }
     String console = resolver.linearizableSnapshot().consoleUrl();
     if (console.isEmpty()) {
-      throw RpcException.notFound(
-          "links need a shared console, and none has been started; see: skerry console --help");
+      throw new RpcException(
+          ErrorCode.NOT_SUPPORTED,
+          "links need a shared console; an administrator starts one with: skerry console --shared");
     }
+    RequestResolver.Location location =
+        resolver.locateFiles(file.getNamespace(), Optional.of(Duration.ZERO), List.of());
+    Caller caller = resolver.caller(location);
+    Namespace namespace = location.namespace();
+    var query = new InspectLink(caller, namespace, RequestMapper.target(file, namespace));
+    return new Approval(caller, calls.scan(location.replica(), query::execute), console);
+  }
+
+  private CheckLinkReply check(CheckLinkRequest request) {
+    var _ = resolver.root();
+    try {
+      var _ = approve(request.getTarget());
+      return CheckLinkReply.getDefaultInstance();
+    } catch (RpcException e) {
+      if (!REFUSALS.contains(e.code())) {
+        throw e;
+      }
+      return CheckLinkReply.newBuilder().setRefusal(String.valueOf(e.getMessage())).build();
+    }
+  }
+
+  private CreateLinkReply create(CreateLinkRequest request) {
+    GroupReplica root = resolver.root();
     if (request.getSeed().size() != SEED_BYTES) {
       throw RpcException.invalid("the seed has an invalid length");
     }
-    RequestResolver.Location location =
-        resolver.locateFiles(
-            request.getTarget().getNamespace(), Optional.of(Duration.ZERO), List.of());
-    Caller caller = resolver.caller(location);
-    Namespace namespace = location.namespace();
-    var query =
-        new InspectLink(caller, namespace, RequestMapper.target(request.getTarget(), namespace));
-    InspectLink.Result target = calls.scan(location.replica(), query::execute);
+    Approval approval = approve(request.getTarget());
+    Caller caller = approval.caller();
+    InspectLink.Result target = approval.target();
     String secret =
         LinkSecrets.secret(RequestResolver.identity().name(), request.getSeed().toByteArray());
     Credential link = row(request, target, secret);
@@ -96,7 +129,7 @@ public final class LinkHandlers implements BindableService {
         "CreateLink %s/%s %s".formatted(link.kind().label(), link.id(), target.scope().path()),
         "done");
     return CreateLinkReply.newBuilder()
-        .setUrl(console + "/#/link/" + secret)
+        .setUrl(approval.consoleUrl() + "/#/link/" + secret)
         .setLink(info(link, target.scope().path(), /* revocable= */ true))
         .build();
   }

@@ -37,10 +37,12 @@ final class ShareLinkPaths {
     return target.from(directory);
   }
 
-  /// Returns whether the caller holds the link of a file, and this inode has taken over its name
-  /// without being a regular file.
+  /// Returns whether an inode does not exist for a visitor: a symbolic link, a special file, or a
+  /// directory that has taken the name of a linked file.
   static boolean hides(Caller caller, Inode found) {
-    return caller.link().flatMap(LinkScope::file).isPresent() && found.type() != FileType.REGULAR;
+    return found.isDirectory()
+        ? caller.link().flatMap(LinkScope::file).isPresent()
+        : found.type() != FileType.REGULAR;
   }
 
   /// Returns false if the caller holds the link of a file, and this open file now has only other

@@ -270,6 +270,22 @@ class P5CredentialCommandsTest {
     }
   }
 
+  @Test
+  void linksAreLimitedPerUser() {
+    for (int i = 0; i < CreateCredential.MAX_LINKS; i++) {
+      create(ALICE, link("alice"));
+    }
+    assertRejected(ErrorCode.QUOTA_EXCEEDED, new CreateCredential(ALICE, link("alice")));
+    create(BOB, link("bob"));
+  }
+
+  private Credential link(String user) {
+    String id = "ee%014x".formatted(++serial);
+    var terms = new CredentialTerms("", new TokenScope(true, "demo", 17), "");
+    var detail = new Credential.Link(id.repeat(4), Optional.empty(), Optional.empty());
+    return new Credential(id, Role.USER, user, 0, 900, terms, detail);
+  }
+
   private CreateToken invitation(Role role, String name, TokenScope scope, String creator) {
     byte[] hash = new byte[32];
     hash[0] = (byte) ++serial;

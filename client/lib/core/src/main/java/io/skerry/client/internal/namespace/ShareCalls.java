@@ -10,6 +10,8 @@ import io.skerry.client.ShareUpdate;
 import io.skerry.client.Shares;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.CheckLinkReply;
+import io.skerry.proto.rpc.CheckLinkRequest;
 import io.skerry.proto.rpc.CreateLinkReply;
 import io.skerry.proto.rpc.CreateLinkRequest;
 import io.skerry.proto.rpc.LinkInfo;
@@ -207,6 +209,15 @@ public final class ShareCalls implements Shares {
             LinkServiceGrpc.getCreateLinkMethod(),
             id -> request.setId(id).build());
     return new NewLink(reply.getUrl(), linkStatus(reply.getLink()));
+  }
+
+  @Override
+  public Optional<String> linkRefusal(String path) throws SkerryException {
+    var request =
+        CheckLinkRequest.newBuilder().setTarget(RemotePath.parseInNamespace(path).reference());
+    return Optional.of(calls.queryCluster(LinkServiceGrpc.getCheckLinkMethod(), request.build()))
+        .map(CheckLinkReply::getRefusal)
+        .filter(it -> !it.isEmpty());
   }
 
   @Override

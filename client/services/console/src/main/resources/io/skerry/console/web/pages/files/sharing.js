@@ -7,6 +7,7 @@ import { Async, Button, errorTitle, Notice } from '../../ui/components.js';
 import { Dialog, openDialog } from '../../ui/dialogs.js';
 import { Icon } from '../../ui/icons.js';
 import { RowAction } from './controls.js';
+import { LinkSection } from './links.js';
 import { Name, printable } from './names.js';
 import { isWithin } from './paths.js';
 
@@ -125,6 +126,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
 const ShareDialog = ({ entry, onChange }) => html`
   <${Dialog} title=${html`Share <${Name} text=${entry.name || entry.path} />`}>
     <${PeopleSection} entry=${entry} onChange=${onChange} />
+    <${LinkSection} entry=${entry} onChange=${onChange} />
   <//>`;
 
 /** Opens the share dialog of a file or folder, given its status. Calls `onChange`, if any, after each change. */

@@ -1,0 +1,61 @@
+package io.skerry.console.files;
+
+import io.skerry.client.LinkStatus;
+import io.skerry.client.NewLink;
+import io.skerry.client.Shares;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.Credentials;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.ApiException;
+import io.skerry.console.http.Routes;
+import io.skerry.proto.types.CredentialKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Creates, lists and revokes share links.
+final class LinkRoutes {
+  /// @param links those that publish the path or something in it
+  /// @param refusal why the user cannot create one
+  record Links(List<LinkStatus> links, Optional<String> refusal) {}
+
+  /// @param password empty for none
+  record Creation(String path, int days, String password, String note) {}
+
+  record Created(String url, String id) {}
+
+  record Revocation(String id) {}
+
+  private final Shares shares;
+  private final Credentials credentials;
+
+  LinkRoutes(Skerry skerry) {
+    this.shares = skerry.files().shares();
+    this.credentials = skerry.cluster().credentials();
+  }
+
+  void register(Routes routes) {
+    routes.get("/api/links", call -> list(ClusterPath.of(call).text()));
+    routes.post("/api/links/create", call -> create(call.json(Creation.class)));
+    routes.action(
+        "/api/links/revoke",
+        call -> credentials.revoke(CredentialKind.LINK, call.json(Revocation.class).id()));
+  }
+
+  private Links list(String path) throws SkerryException {
+    return new Links(shares.links(path), shares.linkRefusal(path));
+  }
+
+  private Created create(Creation request) throws SkerryException {
+    if (request.days() < 1) {
+      throw ApiException.badRequest("A link must be valid for at least a day");
+    }
+    NewLink created =
+        shares.createLink(
+            ClusterPath.parse(request.path()).text(),
+            Duration.ofDays(request.days()),
+            request.password(),
+            request.note());
+    return new Created(created.url(), created.link().id());
+  }
+}
