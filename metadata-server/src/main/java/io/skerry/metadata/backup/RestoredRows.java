@@ -3,6 +3,7 @@ package io.skerry.metadata.backup;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
@@ -84,7 +85,9 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
       case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> Optional.empty();
-      case EXTERNAL_STORE -> Optional.of(row);
+      case EXTERNAL_STORE, IDENTITY_PROVIDER -> Optional.of(row);
+      // The original cluster may still use the token, and a provider treats reuse as theft.
+      case PROVIDER_ACCOUNT -> Optional.of(((ProviderAccount) row).withRefreshToken(""));
       // No worker will finish the upload. The object, if any, is deleted as unknown.
       case PACK ->
           ((Pack) row).state() == Pack.State.UPLOADING ? Optional.empty() : Optional.of(row);

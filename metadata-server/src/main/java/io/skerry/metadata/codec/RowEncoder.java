@@ -8,7 +8,9 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -174,6 +176,8 @@ final class RowEncoder {
       case DIRECTORY_QUOTA -> QuotaRows.message((DirectoryQuota) row);
       case METADATA_GROUP -> metadataGroup((MetadataGroup) row);
       case MIRROR -> MirrorRows.message((Mirror) row);
+      case IDENTITY_PROVIDER -> ProviderRows.message((IdentityProvider) row);
+      case PROVIDER_ACCOUNT -> ProviderRows.message((ProviderAccount) row);
       case SYNC_JOB -> SyncJobRows.message((SyncJob) row);
       case ISSUED_CREDENTIAL -> TokenRows.message((IssuedCredential) row);
       case JOB_PAUSE -> jobPause((JobPause) row);

@@ -1,6 +1,7 @@
 package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.backup.Backup;
@@ -44,6 +45,7 @@ final class RootChecks {
         new TableScan<RetiredKey>(RetiredKey.all(), this::checkRetiredKey),
         new TableScan<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
         new TableScan<User>(User.all(), this::checkUser),
+        new TableScan<ProviderAccount>(ProviderAccount.all(), this::checkAccount),
         new TableScan<SyncJob>(SyncJob.all(), this::checkSyncJob));
   }
 
@@ -97,6 +99,13 @@ final class RootChecks {
         context.get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),
         "has retired key version " + row.version() + " but does not exist");
+  }
+
+  private void checkAccount(ProviderAccount row) {
+    context.require(
+        row.user().isEmpty() || context.get(User.key(row.user())).isPresent(),
+        "subject " + row.person().subject(),
+        "is linked to user " + row.user() + ", who does not exist");
   }
 
   private void checkSyncJob(SyncJob row) {

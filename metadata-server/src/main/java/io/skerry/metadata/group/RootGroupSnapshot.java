@@ -1,11 +1,14 @@
 package io.skerry.metadata.group;
 
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
+import io.skerry.metadata.command.identity.ProviderAccounts;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -63,6 +66,8 @@ public final class RootGroupSnapshot {
   private final List<Token> mirrorTokens;
   private final Map<String, Credential> credentials = new HashMap<>();
   private final List<Credential> gateways;
+  private final Optional<IdentityProvider> provider;
+  private final Map<String, ProviderAccount> providerAccounts = new HashMap<>();
   private final Map<String, List<Credential>> linksByNamespace = new HashMap<>();
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
@@ -102,6 +107,10 @@ public final class RootGroupSnapshot {
     List<User> accounts = all(state, User.all());
     accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
+    provider = state.get(IdentityProvider.singletonKey());
+    all(state, ProviderAccount.all()).stream()
+        .filter(row -> !row.user().isEmpty())
+        .forEach(row -> providerAccounts.put(row.user(), row));
     loadRevocations(state, accounts);
     gateways = loadCredentials(state);
     all(state, DeletedNamespace.all()).forEach(row -> deletedNamespaces.put(row.id(), row));
@@ -269,6 +278,27 @@ public final class RootGroupSnapshot {
         .max(Comparator.comparingLong(Credential.Device::registeredAtMillis))
         .map(url)
         .orElse("");
+  }
+
+  public Optional<IdentityProvider> provider() {
+    return provider;
+  }
+
+  /// Returns a user's link to the identity provider; empty for a local account.
+  public Optional<ProviderAccount> providerAccount(String user) {
+    return Optional.ofNullable(providerAccounts.get(user));
+  }
+
+  public List<ProviderAccount> providerAccounts() {
+    return List.copyOf(providerAccounts.values());
+  }
+
+  /// Returns why a user's credentials with this role do not work at present, if they do not.
+  public Optional<String> suspension(Role role, String user, long nowMillis) {
+    return role.isUser()
+        ? providerAccount(user)
+            .flatMap(it -> ProviderAccounts.suspension(it, provider, role, nowMillis))
+        : Optional.empty();
   }
 
   /// Includes revoked identities.

@@ -51,7 +51,7 @@ public final class HealthCheck {
   private final LocalGroups groups;
   private final RootGroupCache rootCache;
   private final HeartbeatTracker heartbeats;
-  private final Supplier<Optional<HealthProblem>> backupProblem;
+  private final External external;
   private final InstantSource clock;
   private final AsyncSiteReport asyncSites;
   private final MovementTracker progress = new MovementTracker(System::nanoTime);
@@ -60,15 +60,20 @@ public final class HealthCheck {
       LocalGroups groups,
       RootGroupCache rootCache,
       HeartbeatTracker heartbeats,
-      Supplier<Optional<HealthProblem>> backupProblem,
+      External external,
       InstantSource clock) {
     this.groups = groups;
     this.rootCache = rootCache;
     this.heartbeats = heartbeats;
-    this.backupProblem = backupProblem;
+    this.external = external;
     this.clock = clock;
     this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
+
+  /// The findings of the tasks that depend on other systems.
+  public record External(
+      Supplier<Optional<HealthProblem>> backupProblem,
+      Supplier<Optional<HealthNotice>> providerWarning) {}
 
   /// The result of a health check.
   ///
@@ -209,7 +214,7 @@ public final class HealthCheck {
   /// Returns a description of the data that backups retain, if any.
   private Optional<HealthNotice> addBackupProblems(
       RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
-    backupProblem.get().ifPresent(problems::add);
+    external.backupProblem().get().ifPresent(problems::add);
     BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
     Optional<HealthNotice> retention = BackupReport.describeRetention(snapshot, groups.data());
     retention
@@ -240,6 +245,7 @@ public final class HealthCheck {
   private List<HealthNotice> warnings(RootGroupSnapshot snapshot, ProtectionReport protection) {
     List<HealthNotice> warnings = new ArrayList<>();
     protection.warning().ifPresent(warnings::add);
+    external.providerWarning().get().ifPresent(warnings::add);
     if (groups.root().voters().size() == 1) {
       warnings.add(
           new HealthNotice(

@@ -36,6 +36,7 @@ import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
@@ -184,8 +185,11 @@ public final class BackgroundTasks {
 
   /// Creates the health check and starts sampling repair progress for it.
   public HealthCheck startHealth(
-      HeartbeatTracker heartbeats, Supplier<Optional<HealthProblem>> backupProblem) {
-    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, backupProblem, clock);
+      HeartbeatTracker heartbeats,
+      Supplier<Optional<HealthProblem>> backupProblem,
+      Supplier<Optional<HealthNotice>> providerWarning) {
+    var external = new HealthCheck.External(backupProblem, providerWarning);
+    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, external, clock);
     runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
     return health;
   }

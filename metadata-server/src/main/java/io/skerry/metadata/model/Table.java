@@ -84,7 +84,9 @@ public enum Table {
   PACK_USAGE(96),
   MULTIPART_UPLOAD(100),
   UPLOAD_PART(101),
-  DELETE_MARKER(102);
+  DELETE_MARKER(102),
+  PROVIDER_ACCOUNT(103),
+  IDENTITY_PROVIDER(105);
 
   private static final List<Table> ALL = List.of(values());
 

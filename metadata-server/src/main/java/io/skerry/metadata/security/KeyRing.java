@@ -204,6 +204,11 @@ public final class KeyRing {
     return new String(unwrap(secret.bytes()), StandardCharsets.US_ASCII);
   }
 
+  /// Returns a key that the master key wraps. May block on a key service.
+  public KeyWrap unwrapKey(WrappedKey key) {
+    return new KeyWrap(unwrap(key.bytes()));
+  }
+
   /// Generates a file key, wrapped by the namespace's current key.
   ///
   /// @throws KeyUnavailableException if the namespace key was destroyed or is not loaded yet

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.daemon.tls.SecretFilePermissions;
 import io.skerry.transport.security.KeyStoreText;
-import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -27,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /// A master key in the Transit secrets engine of HashiCorp Vault or OpenBao. The key never leaves
 /// the engine; secrets are sent there over TLS to be wrapped and unwrapped. A ciphertext is text
@@ -225,21 +222,7 @@ final class TransitKey implements MasterKey {
 
   private SSLContext sslContextTrusting(Path file) {
     try {
-      java.security.KeyStore trusted =
-          java.security.KeyStore.getInstance(java.security.KeyStore.getDefaultType());
-      trusted.load(null, null);
-      int number = 0;
-      for (X509Certificate certificate :
-          Pem.certificates(Files.readString(file, StandardCharsets.ISO_8859_1))) {
-        trusted.setCertificateEntry("authority-" + number, certificate);
-        number++;
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
+      return TrustedCas.sslContext(Files.readString(file, StandardCharsets.ISO_8859_1));
     } catch (IOException | GeneralSecurityException e) {
       throw new KeyServiceException("CA file " + file + " of " + name() + ": " + e, e);
     }

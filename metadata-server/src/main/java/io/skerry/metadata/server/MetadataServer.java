@@ -45,6 +45,8 @@ import io.skerry.metadata.membership.PreferredLeaderSites;
 import io.skerry.metadata.membership.VoterReconciler;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.oidc.AccountRenewer;
+import io.skerry.metadata.oidc.ProviderAccess;
 import io.skerry.metadata.placement.RebalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
@@ -87,6 +89,7 @@ import io.skerry.metadata.rpc.identity.EnrollmentCalls;
 import io.skerry.metadata.rpc.identity.GatewayHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
 import io.skerry.metadata.rpc.identity.LinkHandlers;
+import io.skerry.metadata.rpc.identity.SignOnHandlers;
 import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.rpc.node.MembershipHandlers;
@@ -230,14 +233,15 @@ public final class MetadataServer implements AutoCloseable {
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer issuer = capabilityIssuer(keys, leaderClock);
     Backups backups = startBackups(state, keys);
-    HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem);
+    ProviderAccess provider = startProvider(state, keys);
+    HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem, provider::warning);
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     var leader = leader(clusterView, state, fatal);
-    register(services).open(handlers(shared, clusterView, leader, backups));
+    register(services).open(handlers(shared, clusterView, leader, backups, provider));
     startJoinPort(ports, shared, servers);
     new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
     var metrics = new Metrics(serverMetrics, groups, state.antiEntropy(), issuer, reconcilers);
@@ -322,7 +326,8 @@ public final class MetadataServer implements AutoCloseable {
       HandlerDependencies shared,
       ClusterHandlers.ClusterStatus clusterView,
       MembershipHandlers.LeaderContext leader,
-      Backups backups) {
+      Backups backups,
+      ProviderAccess provider) {
 
     return List.of(
         new NamespaceHandlers(shared).bindService(),
@@ -341,6 +346,7 @@ public final class MetadataServer implements AutoCloseable {
         new ClusterHandlers(shared, clusterView).bindService(),
         new CredentialHandlers(shared, clusterView.servers()).bindService(),
         new GatewayHandlers(shared, clusterView.servers()).bindService(),
+        new SignOnHandlers(shared, provider).bindService(),
         new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared, backups.toStores())).bindService(),
@@ -501,6 +507,14 @@ public final class MetadataServer implements AutoCloseable {
     runner.every(Duration.ofSeconds(1), "backup pruning", scheduler::prune);
     runner.every(Duration.ofSeconds(1), "backups to stores", toStores::step);
     return new Backups(scheduler, toStores);
+  }
+
+  /// Uses its own thread, because the task waits for the identity provider.
+  private ProviderAccess startProvider(ClusterState state, KeyRing keys) {
+    ProviderAccess provider = register(new ProviderAccess(keys));
+    var renewer = new AccountRenewer(state.groups().root(), state.rootCache(), provider, clock);
+    register(new PeriodicTaskRunner(1)).every(Duration.ofSeconds(1), "accounts", renewer::step);
+    return provider;
   }
 
   private RebalancePlanner.Rule rebalanceRule() {

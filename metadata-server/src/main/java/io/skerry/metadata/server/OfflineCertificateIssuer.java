@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.command.identity.ProviderAccounts;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Peer;
@@ -109,6 +110,12 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
           RefusalCode.REQUEST_INVALID,
           new Subject(Subject.Kind.USER, name),
           "the cluster has no user \"" + name + '"');
+    }
+    if (ProviderAccounts.of(root, name).isPresent()) {
+      throw new StartRefusedException(
+          RefusalCode.REQUEST_INVALID,
+          new Subject(Subject.Kind.USER, name),
+          name + " depends on the identity provider; specify a local user");
     }
     return List.of();
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
@@ -51,6 +52,11 @@ final class RestoredRoot {
         peers.put(peer.name(), peer.withState(Peer.State.REMOVED));
       }
       case User user -> adminKnown |= user.name().equals(spec.admin().name());
+      case ProviderAccount account when account.user().equals(spec.admin().name()) ->
+          throw new StartRefusedException(
+              RefusalCode.REQUEST_INVALID,
+              new Subject(Subject.Kind.USER, account.user()),
+              account.user() + " depends on the identity provider; specify a local administrator");
       default -> {
         // Other rows are irrelevant here.
       }

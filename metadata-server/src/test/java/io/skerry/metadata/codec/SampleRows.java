@@ -6,7 +6,9 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -112,6 +114,7 @@ import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.PackRange;
+import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.SyncJobStatus;
@@ -513,6 +516,29 @@ public final class SampleRows {
           new User("gateway", 1002, 1002, List.of())
               .withImpersonatedUids(List.of(new IdRange(1000, 1001), new IdRange(5_000, 5_000))),
           new UserGroup("staff", 1001),
+          new IdentityProvider(
+              new ProviderSettings(
+                  "https://id.example",
+                  "skerry",
+                  "PEM",
+                  List.of("openid"),
+                  new ProviderSettings.Mapping(
+                      "groups",
+                      "staff",
+                      List.of(new ProviderSettings.Group("eng", "team")),
+                      List.of("it"),
+                      List.of("noc")),
+                  ProviderSettings.MAX_LEASE),
+              new WrappedKey(2, new byte[] {7, 8}),
+              "c2VjcmV0",
+              5,
+              6),
+          new ProviderAccount(
+              new ProviderAccount.Person("https://id.example", "1234"),
+              "carol",
+              ProviderAccount.Standing.NOT_ADMITTED,
+              List.of(1001),
+              new ProviderAccount.Lease(7, List.of("eng"), "dG9rZW4=")),
           new Token(
               new byte[32],
               Role.WORKER,

@@ -46,6 +46,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
+import io.skerry.proto.rpc.SignOnServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
@@ -109,6 +110,7 @@ final class RandomCallsTest {
           VersionServiceGrpc.getServiceDescriptor(),
           ObjectServiceGrpc.getServiceDescriptor(),
           StoreServiceGrpc.getServiceDescriptor(),
+          SignOnServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
           StorageMembershipServiceGrpc.getServiceDescriptor(),
           JoinServiceGrpc.getServiceDescriptor());

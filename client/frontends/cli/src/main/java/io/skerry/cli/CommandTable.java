@@ -10,6 +10,7 @@ import io.skerry.cli.admin.credential.DeviceCommand;
 import io.skerry.cli.admin.key.KeyCommand;
 import io.skerry.cli.admin.namespace.NamespaceCommand;
 import io.skerry.cli.admin.node.NodeCommand;
+import io.skerry.cli.admin.sso.SsoCommand;
 import io.skerry.cli.admin.store.StoreCommand;
 import io.skerry.cli.admin.token.TokenCommand;
 import io.skerry.cli.admin.user.GroupCommand;
@@ -135,6 +136,7 @@ final class CommandTable {
                   new Entry("namespace", NamespaceCommand::new),
                   new Entry("user", UserCommand::new),
                   new Entry("group", GroupCommand::new),
+                  new Entry("sso", SsoCommand::new),
                   new Entry("device", DeviceCommand::new),
                   new Entry("token", TokenCommand::new),
                   new Entry("s3", S3Command::new),

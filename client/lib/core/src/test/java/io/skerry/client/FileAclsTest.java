@@ -24,7 +24,15 @@ final class FileAclsTest {
 
   private static UserAccount account(String name, int uid, String role, String... groups) {
     return new UserAccount(
-        name, uid, name, uid, List.of(groups), Role.parse(role), Optional.empty(), List.of());
+        name,
+        uid,
+        name,
+        uid,
+        List.of(groups),
+        Role.parse(role),
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 
   private static FileStatus file(int mode) {

@@ -66,7 +66,8 @@ public final class FakeNamespace {
             List.of(),
             Optional.of(Role.ADMIN),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
     ClusterAdmin cluster = fake(ClusterAdmin.class, Map.of("whoAmI", args -> caller));
     return fake(Skerry.class, Map.of("files", args -> files(), "cluster", args -> cluster));
   }

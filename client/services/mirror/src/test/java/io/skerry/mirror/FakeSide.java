@@ -120,7 +120,8 @@ final class FakeSide {
             List.of(),
             Optional.of(io.skerry.proto.types.Role.ADMIN),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
     ClusterAdmin cluster =
         fake(ClusterAdmin.class, Map.of("mirrors", _ -> mirrors, "whoAmI", _ -> caller));
     return fake(Skerry.class, Map.of("cluster", _ -> cluster, "files", _ -> files()));

@@ -90,6 +90,9 @@ public record CreateToken(
     if (role.isUser() && state.get(User.key(name)).isEmpty()) {
       throw notFound("No such user: " + name);
     }
+    if (role.isUser()) {
+      ProviderAccounts.requireInvitable(state, name, role);
+    }
     if (role != Role.USER && !terms.scope().equals(TokenScope.FULL)) {
       throw invalid("Only a device with the user role can be limited to a path or to reading");
     }

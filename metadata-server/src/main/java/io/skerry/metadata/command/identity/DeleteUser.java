@@ -9,6 +9,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Share;
@@ -38,16 +39,25 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
             .filter(row -> !row.isMirror())
             .orElseThrow(() -> notFound("No such user: " + name));
     requireRemainingAdministrator(state);
+    if (user.uid() == 0 && ProviderAccounts.ofCaller(state, caller).isPresent()) {
+      throw notPermitted(
+          "Only a local administrator can delete the first one, who is the way in while the"
+              + " identity provider is down");
+    }
     // A certificate that follows a revocation is dated to the next second at the earliest.
     long issuedUntil = Math.max(nowMillis, (user.revokedAtMillis() / 1_000 + 1) * 1_000);
     var _ = new RevokeUser(issuedUntil, caller, name).execute(state);
     state.delete(user.key());
+    ProviderAccounts.of(state, name)
+        .map(it -> new ProviderAccount(it.person(), "", it.standing(), List.of(), it.lease()))
+        .ifPresent(state::put);
     state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
     Grants.requireRemainingOwners(state, List.of(user));
     Grants.update(state, roles -> roles.without(Share.Grantee.user(user.uid())));
     state
         .get(UserGroup.key(name))
         .filter(group -> group.gid() != 0 && DeleteUserGroup.members(state, group).isEmpty())
+        .filter(group -> !DeleteUserGroup.isMapped(state, group))
         .ifPresent(group -> DeleteUserGroup.remove(state, group));
     return Outcome.done();
   }

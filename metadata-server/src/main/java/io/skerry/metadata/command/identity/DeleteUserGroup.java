@@ -9,6 +9,8 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Share;
@@ -39,6 +41,18 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
     if (group.gid() == 0) {
       throw notPermitted("Group " + name + " has gid 0, which the cluster itself uses");
     }
+    if (isMapped(state, group)) {
+      throw notPermitted(
+          "Group "
+              + name
+              + " is in the provider's mapping; first change it with: skerry sso configure");
+    }
+    for (ProviderAccount account : state.scanAll(ProviderAccount.all())) {
+      List<Integer> rest = account.manualGroups().stream().filter(it -> it != group.gid()).toList();
+      if (rest.size() < account.manualGroups().size()) {
+        state.put(account.withManualGroups(rest));
+      }
+    }
     List<User> members = members(state, group);
     for (User user : members) {
       if (user.gid() == group.gid()) {
@@ -56,6 +70,12 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
     Grants.requireRemainingOwners(state, members);
     remove(state, group);
     return Outcome.done();
+  }
+
+  static boolean isMapped(Overlay state, UserGroup group) {
+    return state.get(IdentityProvider.singletonKey()).stream()
+        .flatMap(it -> it.settings().mapping().groups().stream())
+        .anyMatch(it -> it.group().equals(group.name()));
   }
 
   static List<User> members(Overlay state, UserGroup group) {

@@ -9,6 +9,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.mirror.SyncJob;
@@ -22,7 +23,8 @@ import io.skerry.proto.types.Role;
 
 /// Revokes all current certificates, join tokens and credentials of a user. The account and its
 /// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
-/// Outcome: the revocation time in milliseconds.
+/// An account from the identity provider is also blocked from signing in. Outcome: the revocation
+/// time in milliseconds.
 public record RevokeUser(long nowMillis, Caller caller, String name) implements ClientCommand {
   @Override
   public CommandProperties properties() {
@@ -44,6 +46,10 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     }
     long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(revokedAtMillis));
+    for (ProviderAccount account : ProviderAccounts.of(state, name).stream().toList()) {
+      ProviderAccounts.put(
+          state, account.with(ProviderAccount.Standing.BLOCKED, ProviderAccount.Lease.NONE));
+    }
     for (Token token : state.scanAll(Token.all())) {
       if (!token.role().isServer() && token.role() != Role.GATEWAY && token.name().equals(name)) {
         state.delete(token.key());

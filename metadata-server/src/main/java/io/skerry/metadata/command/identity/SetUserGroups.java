@@ -7,6 +7,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
@@ -17,11 +18,13 @@ import io.skerry.metadata.state.RejectedException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 
 /// Sets a user's supplementary groups. Needs no cluster map update, because every request resolves
 /// the caller's user groups in the root group.
 ///
-/// @param groups user group names, which replace the previous ones
+/// @param groups user group names, which replace the previous ones except those that the identity
+///   provider's mapping grants
 public record SetUserGroups(Caller caller, String name, List<String> groups)
     implements ClientCommand {
   public SetUserGroups {
@@ -41,7 +44,13 @@ public record SetUserGroups(Caller caller, String name, List<String> groups)
             .get(User.key(name))
             .filter(row -> !row.isMirror())
             .orElseThrow(() -> notFound("No such user: " + name));
-    state.put(user.withGroups(resolveGids(state, groups)));
+    List<Integer> gids = resolveGids(state, groups);
+    Optional<ProviderAccount> account = ProviderAccounts.of(state, name);
+    if (account.isPresent()) {
+      ProviderAccounts.put(state, account.get().withManualGroups(gids));
+    } else {
+      state.put(user.withGroups(gids));
+    }
     return Outcome.done();
   }
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
@@ -71,6 +72,10 @@ public record RotateMasterKey(Caller caller, ActiveMasterKey newKey, List<Rewrap
     for (Credential row : state.scanAll(Credential.of(CredentialKind.S3_KEY))) {
       byte[] secret = after(replacements, row.wrappedSecret().bytes());
       state.put(row.withDetail(new Credential.S3Key(new WrappedKey(newKey.version(), secret))));
+    }
+    for (IdentityProvider row : state.get(IdentityProvider.singletonKey()).stream().toList()) {
+      byte[] key = after(replacements, row.tokenKey().bytes());
+      state.put(row.withTokenKey(new WrappedKey(newKey.version(), key)));
     }
     state.put(newKey);
     MapVersions.bump(state);

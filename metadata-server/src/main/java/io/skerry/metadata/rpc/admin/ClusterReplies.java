@@ -6,6 +6,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.TelemetryReports;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup;
@@ -17,6 +18,7 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
@@ -27,10 +29,12 @@ import io.skerry.proto.rpc.ListUsersReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.PlacementGroupInfo;
+import io.skerry.proto.rpc.ProviderAccountInfo;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.WireNodeState;
+import io.skerry.proto.types.AccountState;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NodeState;
@@ -38,6 +42,7 @@ import io.skerry.proto.types.PlacementState;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.HealthMessages;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -230,8 +235,15 @@ final class ClusterReplies {
   }
 
   static UserInfo user(User user, RootGroupSnapshot rows) {
-    return UserInfo.newBuilder()
-        .setName(user.name())
+    UserInfo.Builder info = UserInfo.newBuilder();
+    PeerIdentity caller = RequestResolver.identity();
+    if (caller.role() == Role.ADMIN
+        || caller.role() == Role.OPERATOR
+        || caller.name().equals(user.name())) {
+      rows.providerAccount(user.name())
+          .ifPresent(it -> info.setProvider(providerAccount(it, rows)));
+    }
+    return info.setName(user.name())
         .setUid(user.uid())
         .setGid(user.gid())
         .setGroup(rows.groupName(user.gid()))
@@ -239,6 +251,24 @@ final class ClusterReplies {
         .setRevokedAtMillis(user.revokedAtMillis())
         .addAllImpersonationRanges(
             user.impersonatedUids().stream().map(RequestMapper::range).toList())
+        .build();
+  }
+
+  private static ProviderAccountInfo providerAccount(
+      ProviderAccount account, RootGroupSnapshot rows) {
+    AccountState state = account.state(rows.provider(), System.currentTimeMillis());
+    boolean leased =
+        (state == AccountState.ACTIVE || state == AccountState.EXPIRED)
+            && account.lease().confirmedAtMillis() > 0;
+    return ProviderAccountInfo.newBuilder()
+        .setIssuer(account.person().issuer())
+        .setSubject(account.person().subject())
+        .setState(WireEnum.ACCOUNT_STATE.encode(state))
+        .setValidUntilMillis(leased ? account.validUntilMillis(rows.provider().orElseThrow()) : 0)
+        .setRenewing(account.isRenewing())
+        .setRole(WireEnum.ROLE.encode(account.role(rows.provider())))
+        .addAllMappedGroups(account.mappedGroups(rows.provider()))
+        .addAllManualGroups(account.manualGroups().stream().map(rows::groupName).toList())
         .build();
   }
 

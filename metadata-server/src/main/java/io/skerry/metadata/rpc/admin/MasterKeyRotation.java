@@ -4,6 +4,7 @@ import io.skerry.metadata.command.keys.RotateMasterKey;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
@@ -156,6 +157,7 @@ final class MasterKeyRotation {
     state
         .scanAll(Credential.of(CredentialKind.S3_KEY))
         .forEach(row -> wrapped.add(row.wrappedSecret().bytes()));
+    state.get(IdentityProvider.singletonKey()).ifPresent(it -> wrapped.add(it.tokenKey().bytes()));
     return wrapped;
   }
 

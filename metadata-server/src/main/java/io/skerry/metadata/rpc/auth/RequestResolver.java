@@ -192,10 +192,17 @@ public final class RequestResolver {
             .anyMatch(token -> token.name().equals(identity.name()));
   }
 
-  /// Rejects revoked certificates and those of removed storage nodes and workers.
+  /// Rejects revoked certificates, and those of suspended accounts and of removed storage nodes and
+  /// workers.
   public void requireNotRevoked() {
+    PeerCertificate certificate = PeerCertificate.CURRENT.get();
     Optional<RpcException> reason =
-        RevocationCheck.check(snapshot(), PeerCertificate.CURRENT.get());
+        RevocationCheck.check(snapshot(), certificate)
+            .or(
+                () ->
+                    RevocationCheck.suspension(snapshot(), certificate)
+                        .flatMap(
+                            _ -> RevocationCheck.suspension(linearizableSnapshot(), certificate)));
     if (reason.isPresent()) {
       throw reason.get();
     }

@@ -92,6 +92,14 @@ final class RevocationCheck {
                     "the %s of %s was revoked".formatted(it.kind().noun(), holder)));
   }
 
+  /// Returns the error for a certificate whose account the identity provider does not confirm at
+  /// present. Unlike a revocation this can end, so a stale snapshot may be wrong.
+  static Optional<RpcException> suspension(RootGroupSnapshot rows, PeerCertificate certificate) {
+    PeerIdentity identity = certificate.identity().orElseThrow();
+    return rows.suspension(identity.role(), identity.name(), System.currentTimeMillis())
+        .map(reason -> new RpcException(ErrorCode.UNAUTHENTICATED, reason));
+  }
+
   static RpcException unknownDevice(PeerIdentity identity) {
     return new RpcException(
         ErrorCode.UNAUTHENTICATED,

@@ -61,8 +61,11 @@ public final class RevocationInterceptor implements ServerInterceptor {
     for (AbortableCall<?, ?> call : openCalls) {
       boolean invalid =
           call.certificate.isExpiredForUser(now)
-              || RevocationCheck.check(snapshot, call.certificate).isPresent();
-      if (invalid && call.sweepsSinceInvalid++ == GRACE_SWEEPS) {
+              || RevocationCheck.check(snapshot, call.certificate).isPresent()
+              || RevocationCheck.suspension(snapshot, call.certificate).isPresent();
+      if (!invalid) {
+        call.sweepsSinceInvalid = 0;
+      } else if (call.sweepsSinceInvalid++ == GRACE_SWEEPS) {
         call.abort();
       }
     }

@@ -13,8 +13,10 @@ import io.skerry.proto.rpc.AuthenticateKeyReply;
 import io.skerry.proto.rpc.AuthenticateKeyRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Verifies the signature of an S3 request for a gateway, and issues a short-lived certificate for
@@ -52,6 +54,10 @@ final class S3KeyExchange {
     if (!proof.isCurrent(Instant.ofEpochMilli(now))) {
       throw RpcException.invalid(
           "the signed request has expired, has no valid date or is not for the service s3");
+    }
+    Optional<String> suspension = rows.suspension(Role.USER, key.name(), now);
+    if (suspension.isPresent()) {
+      throw RpcException.notFound(suspension.get());
     }
     AuthenticateKeyReply.Builder reply =
         AuthenticateKeyReply.newBuilder()

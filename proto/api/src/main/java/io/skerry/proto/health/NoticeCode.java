@@ -32,6 +32,9 @@ public enum NoticeCode implements DiagnosticCode {
       "The last backup with file data is over 36 hours old, and older than two intervals of the "
           + "schedule.",
       "Run `skerry backup schedule --store NAME`, or fix the problems that stop the schedule."),
+  PROVIDER_FAILING(
+      "Calls to the identity provider fail. Its accounts work until their leases end.",
+      "Restore the provider, or correct its settings with `skerry sso configure`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),
   DRAIN_PROGRESS("A storage node's replicas are being copied to other nodes.", "None."),

@@ -3,6 +3,7 @@ package io.skerry.proto.wire;
 import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.rpc.WireAccountState;
 import io.skerry.proto.rpc.WireAdminState;
 import io.skerry.proto.rpc.WireCredentialKind;
 import io.skerry.proto.rpc.WireHealthStatus;
@@ -16,6 +17,7 @@ import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.rpc.WireSnapshotSource;
 import io.skerry.proto.rpc.WireSubjectKind;
 import io.skerry.proto.rpc.WireSyncJobState;
+import io.skerry.proto.types.AccountState;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Job;
@@ -38,6 +40,8 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
       new WireEnum<>(Role.class, WireRole.class, "ROLE_");
   public static final WireEnum<CredentialKind, WireCredentialKind> CREDENTIAL_KIND =
       new WireEnum<>(CredentialKind.class, WireCredentialKind.class, "CREDENTIAL_KIND_");
+  public static final WireEnum<AccountState, WireAccountState> ACCOUNT_STATE =
+      new WireEnum<>(AccountState.class, WireAccountState.class, "ACCOUNT_STATE_");
   public static final WireEnum<NodeState, WireNodeState> NODE_STATE =
       new WireEnum<>(NodeState.class, WireNodeState.class, "NODE_STATE_");
   public static final WireEnum<AdminState, WireAdminState> ADMIN_STATE =

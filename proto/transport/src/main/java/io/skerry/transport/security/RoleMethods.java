@@ -18,6 +18,7 @@ final class RoleMethods {
               methods("Namespace", "StatFileSystem"),
               methods("Backup", "List"),
               methods("Store", "ListStores"),
+              methods("SignOn", "DescribeProvider"),
               methods("Key", "ListKeys DescribeCa"),
               methods("Mirror", "ListMirrors"),
               methods("SyncJob", "ListSyncJobs"))

@@ -27,6 +27,9 @@ public interface ClusterAdmin {
   /// Returns the API for external stores.
   Stores stores();
 
+  /// Returns the identity provider's administration.
+  SignOn signOn();
+
   /// Returns the key management API.
   Keys keys();
 

@@ -68,7 +68,7 @@ public record Invitation(
       }
       user =
           cluster.setUserGroups(
-              name, Stream.concat(before.groups().stream(), added.stream()).toList());
+              name, Stream.concat(before.manualGroups().stream(), added.stream()).toList());
     }
     Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
     String token = tokens.create();

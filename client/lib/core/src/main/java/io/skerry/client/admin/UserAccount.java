@@ -12,6 +12,8 @@ import java.util.Optional;
 /// @param role role of the caller's certificate; set only by [ClusterAdmin#whoAmI]
 /// @param revokedAt certificates issued up to this time are rejected; empty if never revoked
 /// @param impersonationRanges uids that the user may impersonate in file operations
+/// @param provider empty for a local account, and unless the caller is this user, an operator or an
+///   administrator
 public record UserAccount(
     String name,
     int uid,
@@ -20,10 +22,17 @@ public record UserAccount(
     List<String> groups,
     Optional<Role> role,
     Optional<Instant> revokedAt,
-    List<IdRange> impersonationRanges) {
+    List<IdRange> impersonationRanges,
+    Optional<ProviderAccount> provider) {
   public UserAccount {
     groups = List.copyOf(groups);
     impersonationRanges = List.copyOf(impersonationRanges);
+  }
+
+  /// Returns the supplementary groups that an administrator assigned, which are those that
+  /// [ClusterAdmin#setUserGroups] replaces.
+  public List<String> manualGroups() {
+    return provider.map(ProviderAccount::manualGroups).orElse(groups);
   }
 
   /// Returns whether a group is the user's primary group or a supplementary one.

@@ -128,7 +128,8 @@ class AclMappingTest {
                 groups,
                 Optional.of(Role.USER),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
         for (int index = 0; index < PERMISSIONS.length; index++) {
           int bit = index;
           assertEquals(

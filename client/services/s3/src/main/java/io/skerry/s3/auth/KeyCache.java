@@ -91,7 +91,8 @@ public final class KeyCache implements AutoCloseable {
 
   /// Returns the error for a key that the cluster does not accept.
   public static S3Exception unknownKey() {
-    return S3Error.INVALID_ACCESS_KEY_ID.because("The access key is unknown, revoked or expired.");
+    return S3Error.INVALID_ACCESS_KEY_ID.because(
+        "The access key is unknown, revoked or expired, or its owner must sign in again.");
   }
 
   private ClientCache<KeyClient>.Entry retain(String accessKeyId, Login login) {

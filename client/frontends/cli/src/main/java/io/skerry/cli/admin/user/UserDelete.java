@@ -40,5 +40,11 @@ public final class UserDelete extends AdminCommand {
         json
             ? Json.text(user)
             : "deleted user " + name + "; files keep uid " + Integer.toUnsignedLong(user.uid()));
+    user.provider()
+        .map(
+            it ->
+                "this person cannot sign in again until you create a user and run: skerry sso link NAME "
+                    + it.subject())
+        .ifPresent(terminal()::note);
   }
 }

@@ -44,5 +44,9 @@ public final class UserGroups extends AdminCommand {
         user.groups().isEmpty() ? "no supplementary groups" : String.join(", ", user.groups());
     String message = user.name() + " is in " + groupNames;
     printLine(json ? Json.text(user) : message);
+    user.provider()
+        .filter(it -> !requested.containsAll(it.mappedGroups()))
+        .map(it -> "the identity provider's mapping grants " + String.join(", ", it.mappedGroups()))
+        .ifPresent(terminal()::note);
   }
 }

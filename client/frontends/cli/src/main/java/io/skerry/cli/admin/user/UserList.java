@@ -4,9 +4,12 @@ import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.ProviderAccount;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.proto.types.AccountState;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -29,7 +32,8 @@ public final class UserList extends AdminCommand {
       return;
     }
     Table table =
-        new Table("USER", "UID", "GROUP", "GID", "OTHER GROUPS", "REVOKED", "MAY IMPERSONATE");
+        new Table(
+            "USER", "UID", "GROUP", "GID", "OTHER GROUPS", "SSO", "REVOKED", "MAY IMPERSONATE");
     for (UserAccount user : users) {
       table.row(
           user.name(),
@@ -37,10 +41,21 @@ public final class UserList extends AdminCommand {
           user.group(),
           Integer.toUnsignedLong(user.gid()),
           String.join(", ", user.groups()),
+          user.provider().map(UserList::formatLease).orElse(""),
           formatRevokedAt(user),
           formatImpersonation(user, ""));
     }
     table.print(terminal());
+  }
+
+  /// Formats the state of an account from the identity provider.
+  static String formatLease(ProviderAccount account) {
+    String preposition = account.state() == AccountState.ACTIVE ? " until " : " at ";
+    return account.state().label()
+        + account
+            .validUntil()
+            .map(it -> preposition + it.truncatedTo(ChronoUnit.SECONDS))
+            .orElse("");
   }
 
   /// Formats the uid ranges that the user may impersonate.

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     header = "Revoke all certificates and tokens of a user.",
     description = {
       "Takes effect within a minute. Files and permissions are unchanged, and the user can rejoin"
-          + " with a new token."
+          + " with a new token. An account from the identity provider stays blocked until skerry sso link."
     },
     footer = {
       "  skerry --as admin user revoke carol",
@@ -37,5 +37,8 @@ public final class UserRevoke extends AdminCommand {
             + " up to "
             + UserList.formatRevokedAt(user);
     printLine(json ? Json.text(user) : message);
+    if (user.provider().isPresent()) {
+      terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
+    }
   }
 }

@@ -4,8 +4,10 @@ import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.ProviderAccount;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,14 +35,29 @@ public final class UserShow extends AdminCommand {
       terminal().json(user);
       return;
     }
-    new Table("name:", user.name())
-        .row("uid:", Integer.toUnsignedLong(user.uid()))
-        .row("group:", user.group() + ", gid " + Integer.toUnsignedLong(user.gid()))
-        .row("other groups:", user.groups().isEmpty() ? "none" : String.join(", ", user.groups()))
-        .row(
-            "revoked:",
-            user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
-        .row("may impersonate:", UserList.formatImpersonation(user, "none"))
-        .print(terminal());
+    Table table =
+        new Table("name:", user.name())
+            .row("uid:", Integer.toUnsignedLong(user.uid()))
+            .row("group:", user.group() + ", gid " + Integer.toUnsignedLong(user.gid()))
+            .row(
+                "other groups:",
+                user.groups().isEmpty() ? "none" : String.join(", ", user.groups()))
+            .row(
+                "revoked:",
+                user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
+            .row("may impersonate:", UserList.formatImpersonation(user, "none"));
+    user.provider().ifPresent(account -> addProvider(table, account));
+    table.print(terminal());
+  }
+
+  private static void addProvider(Table table, ProviderAccount account) {
+    List<String> mapped = account.mappedGroups();
+    table
+        .row("provider:", account.issuer())
+        .row("subject:", account.subject())
+        .row("state:", UserList.formatLease(account))
+        .row("renewed:", account.renewing() ? "automatically" : "only by signing in")
+        .row("mapped role:", account.role().label())
+        .row("mapped groups:", mapped.isEmpty() ? "none" : String.join(", ", mapped));
   }
 }

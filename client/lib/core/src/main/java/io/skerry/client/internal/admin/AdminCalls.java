@@ -16,6 +16,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.QuorumReport;
+import io.skerry.client.admin.SignOn;
 import io.skerry.client.admin.Stores;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.admin.UpgradeStatus;
@@ -85,6 +86,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Stores stores() {
     return new StoreCalls(calls);
+  }
+
+  @Override
+  public SignOn signOn() {
+    return new SignOnCalls(calls);
   }
 
   @Override

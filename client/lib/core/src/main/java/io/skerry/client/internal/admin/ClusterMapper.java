@@ -195,7 +195,10 @@ final class ClusterMapper {
             .map(Instant::ofEpochMilli),
         user.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
-            .toList());
+            .toList(),
+        user.hasProvider()
+            ? Optional.of(SignOnCalls.account(user.getProvider()))
+            : Optional.empty());
   }
 
   static UpgradeStatus upgrade(UpgradeReply reply) {

@@ -1,0 +1,51 @@
+package io.skerry.cli.admin.sso;
+
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.ProviderAccount;
+import io.skerry.client.admin.UserAccount;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Links a user to a person at the identity provider.
+@Command(
+    name = "link",
+    header = "Let a person sign in as an existing or a revoked user.",
+    description = {
+      "Accounts are never linked by name or e-mail address. If carol already had a local account,"
+          + " her first sign-in creates carol-2, and skerry user show carol-2 prints her subject."
+          + " Linking carol to it revokes carol-2, whose files remain.",
+      "",
+      "The user then depends on the provider, whose mapping alone grants roles."
+    },
+    footer = {
+      "  skerry --as admin sso link carol 5f0c7e52-8a1b-4c0e-9d57-2b6f3a9e1c44",
+      "  skerry --as admin sso link dave"
+    })
+public final class SsoLink extends AdminCommand {
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "SUBJECT",
+      description = "The person's sub claim. Omit it to allow a revoked user again.")
+  private String subject = "";
+
+  @Override
+  protected void run(ClusterAdmin cluster) throws IOException {
+    cluster
+        .signOn()
+        .link(name, subject)
+        .ifPresent(it -> printLine("revoked " + it + ", which had this subject; its files remain"));
+    printLine(name + " can sign in through the provider");
+    cluster
+        .findUser(name)
+        .flatMap(UserAccount::provider)
+        .filter(it -> !it.renewing())
+        .flatMap(ProviderAccount::validUntil)
+        .ifPresent(it -> printLine("without a sign-in, the user's credentials stop at " + it));
+  }
+}
