@@ -128,6 +128,7 @@
     <version.kotlin>2.2.21</version.kotlin>
     <version.logback>1.6.6</version.logback>
     <version.lucene>10.6.0</version.lucene>
+    <version.marked>18.1.3</version.marked>
     <version.micrometer>1.17.2</version.micrometer>
     <version.mock-oauth2>6.0.2</version.mock-oauth2>
     <version.netty>4.2.17.Final</version.netty>
@@ -135,6 +136,7 @@
     <version.nimbus-oidc>11.39</version.nimbus-oidc>
     <version.nullaway>0.14.3</version.nullaway>
     <version.parquet>1.16.0</version.parquet>
+    <version.pdfjs>5.4.624</version.pdfjs>
     <version.picocli>4.7.7</version.picocli>
     <version.preact>10.28.0</version.preact>
     <version.progressbar>0.10.2</version.progressbar>
@@ -389,6 +391,23 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>${version.uplot}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>marked</artifactId>
+        <version>${version.marked}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>pdfjs-dist</artifactId>
+        <version>${version.pdfjs}</version>
+        <exclusions>
+          <!-- Only Node.js needs these. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

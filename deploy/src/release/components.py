@@ -18,8 +18,12 @@ import zipfile
 from pathlib import Path
 from urllib.parse import parse_qs, quote, urlsplit
 
-# RocksDB and SQLite include 90 MB of libraries for other platforms. Other jars keep theirs, and their original digests.
-FOREIGN_LIBRARY = re.compile(r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)")
+# RocksDB and SQLite include 90 MB of libraries for other platforms, and PDF.js 7 MB of builds and source maps that the
+# console does not serve. Other jars keep their files, and their original digests.
+UNUSED_FILE = re.compile(
+    r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)"
+    r"|.*/pdfjs-dist/[^/]+/(?!legacy/build/pdf(\.worker)?\.min\.mjs$)(build|legacy|web|types|image_decoders)/"
+)
 LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
 
 
@@ -55,11 +59,11 @@ def link_duplicates(tree):
 
 
 def repack(jar):
-    """Returns a jar without foreign libraries and without timestamps."""
+    """Returns a jar without unused files and without timestamps."""
     result = io.BytesIO()
     with zipfile.ZipFile(result, "w") as output:
         for name in jar.namelist():
-            if not FOREIGN_LIBRARY.match(name):
+            if not UNUSED_FILE.match(name):
                 output.writestr(zipfile.ZipInfo(name), jar.read(name), zipfile.ZIP_DEFLATED)
     return result.getvalue()
 
@@ -69,13 +73,13 @@ def package_jar(tree, component, paths):
     data = paths[0].read_bytes()
     jar = zipfile.ZipFile(io.BytesIO(data))
     original = [digest for digest in component.get("hashes", []) if digest["alg"] == "SHA-256"]
-    if original != [sha256(data)] or any(map(FOREIGN_LIBRARY.match, jar.namelist())):
+    if original != [sha256(data)] or any(map(UNUSED_FILE.match, jar.namelist())):
         data = repack(jar)
         paths[0].write_bytes(data)
         ancestor = {key: component[key] for key in ("type", "group", "name", "version", "purl")}
         component["pedigree"] = {
             "ancestors": [{**ancestor, "hashes": original}],
-            "notes": "Repacked without signatures and without native libraries for other platforms.",
+            "notes": "Repacked without signatures and without files that Skerry does not use.",
         }
     component.update(hashes=[sha256(data)], evidence=occurrences(tree, paths))
     names = {os.path.basename(name) for name in jar.namelist()}

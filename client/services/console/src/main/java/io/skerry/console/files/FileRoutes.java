@@ -18,7 +18,8 @@ public final class FileRoutes implements AutoCloseable {
     new AccessRoutes(skerry).register(routes);
     new DirectoryRoutes(skerry).register(routes);
     new ShareRoutes(skerry).register(routes);
-    new TransferRoutes(skerry).register(routes);
+    new UploadRoutes(skerry).register(routes);
+    new DownloadRoutes(skerry.files()).register(routes);
     new TextRoutes(skerry.files()).register(routes);
     new VersionRoutes(skerry).register(routes);
     new SnapshotRoutes(skerry.files().snapshots()).register(routes);

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,34 +20,58 @@ final class Assets {
   private static final String ROOT = "/io/skerry/console/web";
   private static final Pattern PATH = Pattern.compile("(?:/[a-z0-9-]+){1,4}\\.(html|js|css|svg)");
   private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">([^<]*)");
+
+  /// The character maps, fonts and image decoders that PDF.js loads when a document needs them.
+  private static final Pattern PDF_DATA =
+      Pattern.compile("/vendor/pdfjs(/(?:cmaps|standard_fonts|wasm)/[\\w-]+\\.(bcmap|pfb|ttf|js))");
+
   private static final Map<String, String> TYPES =
       Map.of(
-          "html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+          "html", "text/html; charset=utf-8",
+          "js", "text/javascript; charset=utf-8",
+          "css", "text/css; charset=utf-8",
+          "svg", "image/svg+xml; charset=utf-8");
 
   record Asset(String type, ByteBuffer content) {}
 
   private final Map<String, String> libraries;
+  private final String pdfjs;
+
+  /// By resource name. Otherwise each anonymous request could hold a copy of a large library.
+  private final Map<String, byte[]> cache = new ConcurrentHashMap<>();
 
   Assets() throws IOException {
     String preact = library("org.webjars.npm", "webjars", "preact");
     String uplot = library("org.webjars.npm", "webjars", "uplot");
+    String marked = library("org.webjars.npm", "webjars", "marked");
+    pdfjs = library("org.webjars.npm", "webjars", "pdfjs-dist");
     libraries =
         Map.of(
             "/vendor/preact.js", preact + "/dist/preact.module.js",
             "/vendor/hooks.js", preact + "/hooks/dist/hooks.module.js",
             "/vendor/htm.js", library("org.mvnpm", "_static", "htm") + "/dist/htm.module.js",
+            "/vendor/marked.js", marked + "/lib/marked.esm.js",
+            "/vendor/pdf.js", pdfjs + "/legacy/build/pdf.min.mjs",
+            "/vendor/pdf-worker.js", pdfjs + "/legacy/build/pdf.worker.min.mjs",
             "/vendor/uplot.js", uplot + "/dist/uPlot.esm.js",
             "/vendor/uplot.css", uplot + "/dist/uPlot.min.css");
   }
 
   Optional<Asset> find(String path) throws IOException {
     Matcher name = PATH.matcher(path.equals("/") ? "/index.html" : path);
-    if (!name.matches()) {
-      return Optional.empty();
+    if (name.matches()) {
+      return load(libraries.getOrDefault(path, ROOT + name.group()), name.group(1));
     }
-    String type = TYPES.get(name.group(1)) + "; charset=utf-8";
-    return read(libraries.getOrDefault(path, ROOT + name.group()))
-        .map(bytes -> new Asset(type, ByteBuffer.wrap(bytes)));
+    Matcher data = PDF_DATA.matcher(path);
+    return data.matches() ? load(pdfjs + data.group(1), data.group(2)) : Optional.empty();
+  }
+
+  private Optional<Asset> load(String resource, String extension) throws IOException {
+    if (!cache.containsKey(resource)) {
+      read(resource).ifPresent(bytes -> cache.putIfAbsent(resource, bytes));
+    }
+    return Optional.ofNullable(cache.get(resource))
+        .map(it -> new Asset(TYPES.getOrDefault(extension, Download.UNTYPED), ByteBuffer.wrap(it)));
   }
 
   /// Returns a policy that allows only these assets. The import map has to be an inline script.
@@ -66,6 +91,7 @@ final class Assets {
           "base-uri 'none'",
           "form-action 'none'",
           "frame-ancestors 'none'",
+          "trusted-types workers",
           "require-trusted-types-for 'script'");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);

@@ -8,12 +8,25 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
 
-/// Content that the browser saves and never renders. It must hold no resources, because its ticket
-/// may go unused.
+/// Content that the browser saves or shows as an image, and never opens as a document. It must hold
+/// no resources, because its ticket may go unused.
 ///
 /// @param name the suggested file name, with any characters
+/// @param type [#UNTYPED], or the media type of an image
 /// @param body runs when the browser presents the ticket
-public record Download(String name, Body body) {
+public record Download(String name, String type, Body body) {
+  /// The media type of content that is only saved.
+  public static final String UNTYPED = "application/octet-stream";
+
+  /// Lets an SVG image style itself and contain pictures, and nothing else.
+  private static final String POLICY =
+      "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox";
+
+  /// Creates content that is only saved.
+  public Download(String name, Body body) {
+    this(name, UNTYPED, body);
+  }
+
   /// Produces the content.
   public interface Body {
     /// Writes the content. A failure aborts the connection, so the browser reports it.
@@ -34,9 +47,9 @@ public record Download(String name, Body body) {
         length -> {
           response
               .getHeaders()
-              .put(HttpHeader.CONTENT_TYPE, "application/octet-stream")
+              .put(HttpHeader.CONTENT_TYPE, type)
               .put("Content-Disposition", "attachment; filename*=UTF-8''" + encoded)
-              .put("Content-Security-Policy", "default-src 'none'; sandbox");
+              .put("Content-Security-Policy", POLICY);
           if (length >= 0) {
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
           }

@@ -11,7 +11,7 @@ import java.io.IOException;
 
 /// Reads request bodies into records, with the enum labels that responses use. Input must have
 /// exactly the record's fields, none of them null.
-final class JsonCodec {
+public final class JsonCodec {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
@@ -23,7 +23,8 @@ final class JsonCodec {
 
   private JsonCodec() {}
 
-  static <T> T read(byte[] json, Class<T> type) {
+  /// Parses JSON, and raises an [ApiException] if it is invalid.
+  public static <T> T read(byte[] json, Class<T> type) {
     String problem = "The request body is not a JSON object";
     try {
       T value = MAPPER.readValue(json, type);

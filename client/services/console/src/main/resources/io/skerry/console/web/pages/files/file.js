@@ -4,7 +4,7 @@ import { Button, Card, Empty, Properties } from '../../ui/components.js';
 import { Icon } from '../../ui/icons.js';
 import { downloadFile } from './controls.js';
 import { link } from './paths.js';
-import { Preview } from './text.js';
+import { Preview } from './preview.js';
 
 function permissions({ mode, hasAcl }) {
   const bits = parseInt(mode, 8);

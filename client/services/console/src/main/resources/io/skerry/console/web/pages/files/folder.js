@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { get, post } from '../../lib/api.js';
 import { bytes, dateTime, duration } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
@@ -12,7 +12,7 @@ import { EntryName, Name, printable } from './names.js';
 import { link, locate } from './paths.js';
 import { previewRestore } from './restore.js';
 import { share } from './sharing.js';
-import { enqueue, onUploaded } from './uploads.js';
+import { DropTarget, onUploaded, UploadButton } from './uploads.js';
 
 const isFolder = (entry) => entry.type === 'directory';
 
@@ -93,43 +93,6 @@ function Listing({ page, snapshot, params, reload }) {
     ? html`<${Empty} icon="folder" title="No matching names">The filter is case-sensitive.<//>`
     : html`<${Empty} icon="folder" title="This folder is empty">${!snapshot && 'Drop files here to upload them.'}<//>`;
   return html`<div class="listing"><${Table} label="Files" columns=${columns} rows=${rows} empty=${empty} /></div>`;
-}
-
-/** Uploads the files that are dropped anywhere in the window. */
-function DropTarget({ path }) {
-  const [depth, setDepth] = useState(0);
-  useLayoutEffect(() => {
-    const listeners = new AbortController();
-    const on = (type, handle) => addEventListener(type, (event) => {
-      if (!event.dataTransfer.types.includes('Files')) return;
-      event.preventDefault();
-      handle(event.dataTransfer);
-    }, { signal: listeners.signal });
-    on('dragenter', () => setDepth((value) => value + 1));
-    on('dragleave', () => setDepth((value) => Math.max(0, value - 1)));
-    on('dragover', (transfer) => (transfer.dropEffect = 'copy'));
-    on('drop', (transfer) => {
-      setDepth(0);
-      const items = [...transfer.items].filter((item) => item.kind === 'file');
-      const files = items.filter((item) => !item.webkitGetAsEntry()?.isDirectory);
-      if (files.length < items.length) toast('Folders were skipped. Upload them with "skerry put -r".', 'danger');
-      enqueue(path, files.map((item) => item.getAsFile()));
-    });
-    return () => listeners.abort();
-  }, [path]);
-  return depth > 0 && html`
-    <div class="drop-target"><${Empty} icon="upload" title="Drop files to upload"><${Name} text=${path} /><//></div>`;
-}
-
-function UploadButton({ path }) {
-  const picker = useRef();
-  function pick() {
-    enqueue(path, [...picker.current.files]);
-    picker.current.value = '';
-  }
-  return html`
-    <input type="file" multiple hidden ref=${picker} onChange=${pick} />
-    <${Button} kind="primary" icon="upload" onClick=${() => picker.current.click()}>Upload<//>`;
 }
 
 function PrefixFilter({ path, prefix = '' }) {

@@ -9,9 +9,11 @@ const NO_DIFF = {
   'too-large': ['Too large to compare', 'The limit is 1 MiB. Download both to compare them.'],
 };
 
+export const Truncated = () => html`<${Notice}>Only the beginning is shown. Download the file to see all of it.<//>`;
+
 /** A line is `{ gutters, text, kind }`. */
 const Lines = ({ label, lines, truncated }) => html`
-  ${truncated && html`<${Notice}>Only the beginning is shown. Download the file to see all of it.<//>`}
+  ${truncated && html`<${Truncated} />`}
   <div class="lines mono" role="group" aria-label=${label} tabindex="0">
     ${lines.map(({ gutters, text, kind }) => html`
       <div class=${kind}>
@@ -19,15 +21,12 @@ const Lines = ({ label, lines, truncated }) => html`
       </div>`)}
   </div>`;
 
-/** Shows a file as plain text, whatever its type. */
-export function Preview({ path, version }) {
-  function show({ kind, text, truncated }) {
-    if (kind === 'binary') return html`<${Empty} icon="file" title="No preview">This is not a text file.<//>`;
-    if (!text) return html`<${Empty} icon="file" title="This file is empty" />`;
-    const lines = text.replace(/\r?\n$/, '').split(/\r?\n/).map((line, i) => ({ gutters: [i + 1], text: line }));
-    return html`<${Lines} label="Preview" lines=${lines} truncated=${truncated} />`;
-  }
-  return html`<${Async} query=${useQuery('/api/files/preview', { path, version })}>${show}<//>`;
+/** Shows the start of a file as plain text. */
+export function Text({ kind, text, truncated }) {
+  if (kind === 'binary') return html`<${Empty} icon="file" title="No preview">Download this file to open it.<//>`;
+  if (!text) return html`<${Empty} icon="file" title="This file is empty" />`;
+  const lines = text.replace(/\r?\n$/, '').split(/\r?\n/).map((line, i) => ({ gutters: [i + 1], text: line }));
+  return html`<${Lines} label="Preview" lines=${lines} truncated=${truncated} />`;
 }
 
 function parseHunks(diff) {

@@ -7,7 +7,8 @@ import { confirm, toast } from '../../ui/dialogs.js';
 import { downloadFile, Pager, ParamSelect, RowAction } from './controls.js';
 import { EntryName, Name } from './names.js';
 import { link } from './paths.js';
-import { Diff, Preview } from './text.js';
+import { isMedia, Preview } from './preview.js';
+import { Diff } from './text.js';
 
 const NO_BASE = 'none';
 
@@ -49,7 +50,8 @@ export function History({ place: { path }, params }) {
   if (!query.data) return html`<${Card} flush><${Async} query=${query} /><//>`;
   const { enabled, versions } = query.data;
   const selected = params.version ?? versions[0].id;
-  const base = params.base ?? versions[versions.findIndex(({ id }) => id === selected) + 1]?.id ?? NO_BASE;
+  const previous = versions[versions.findIndex(({ id }) => id === selected) + 1]?.id;
+  const base = params.base ?? (previous && !isMedia(path) ? previous : NO_BASE);
   const bases = versions
     .filter(({ id }) => id !== selected)
     .map(({ id, current, time }) => [id, `Changes from ${id} (${current ? 'current' : dateTime(time)})`]);
