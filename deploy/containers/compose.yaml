@@ -124,6 +124,23 @@ services:
     ports: ["127.0.0.1:9430:9430"]
     volumes: ["s3:/var/lib/skerry", "gateway-secret:/etc/skerry/secrets:ro"]
 
+  # Serves https://localhost:9440 with a self-signed certificate. For a sign-in link:
+  #   docker compose exec admin skerry console link
+  console:
+    <<: *member
+    hostname: console
+    environment: *servers
+    command:
+      - |
+        skerry enroll gateway --metadata $$METADATA_SERVERS
+        exec skerry console --shared --dir . --listen 0.0.0.0:9440 --public-url https://localhost:9440
+    healthcheck:
+      test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/9440"]
+      interval: 10s
+      start_period: 5m
+    ports: ["127.0.0.1:9440:9440"]
+    volumes: ["console:/var/lib/skerry", "gateway-secret:/etc/skerry/secrets:ro"]
+
   # Keeps a valid administrator identity for docker compose exec.
   admin:
     <<: *member
@@ -150,4 +167,5 @@ volumes:
   storage-2:
   worker-0:
   s3:
+  console:
   admin:

@@ -79,6 +79,20 @@ s3:
   nodeSelector: {}
   tolerations: []
 
+# The shared console, behind the Service RELEASE-console on port 9440.
+console:
+  replicas: 0
+  # Required if there are replicas: a kubernetes.io/tls Secret for the name that browsers use.
+  tlsSecret: ""
+  # The URL in invitations and share links. Defaults to the Service's name in the cluster.
+  publicUrl: ""
+  serviceType: ClusterIP
+  heapMiB: 512
+  extraMemoryMiB: 256
+  cpu: 250m
+  nodeSelector: {}
+  tolerations: []
+
 backup:
   # The interval of metadata backups, such as 1d, or "off". If empty, the chart leaves the schedule alone.
   every: ""

@@ -145,18 +145,7 @@
         <include>skerry-worker-${project.version}.jar</include>
       </includes>
     </fileSet>
-    <!-- The launcher adds the jars of the three servers to its class path. -->
-    <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/deploy/standalone/target/lib</directory>
-      <outputDirectory>lib/standalone</outputDirectory>
-      <includes>
-        <include>skerry-provision-*.jar</include>
-        <include>picocli-*.jar</include>
-        <include>skerry-s3-*.jar</include>
-        <include>skerry-web-*.jar</include>
-        <include>jetty-*.jar</include>
-      </includes>
-    </fileSet>
+    <!-- The launcher adds the jars of the three servers and of the CLI to its class path. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/deploy/standalone/target</directory>
       <outputDirectory>lib/standalone</outputDirectory>

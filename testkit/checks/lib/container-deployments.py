@@ -64,6 +64,17 @@ def write_object(admin, address):
     return key["endpoint"]
 
 
+def sign_in(admin, address):
+    """Signs in to the shared console at an IP address with a link from the command line."""
+    url, token = wait_for("the console", lambda: admin.shell("skerry console link")).strip().split("/#/login?token=")
+
+    def call(method, path, bearer):
+        return json.loads(run("curl", "-fsSk", "--noproxy", "*", "--connect-to", f"::{address}:9440", "-X", method,
+                              "-H", f"Authorization: Bearer {bearer}", f"{url}/api/{path}"))
+
+    require(call("GET", "session", call("POST", "login", token)["token"])["role"] == "admin", "wrong session")
+
+
 def verify(admin, *members):
     """Waits for a healthy cluster in which the members are up, and reads the file."""
     def healthy():
@@ -161,13 +172,14 @@ class HelmScenario:
         run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=s3",
             "-keyout", key, "-out", certificate)
         run("kubectl", "create", "secret", "tls", "s3", f"--cert={certificate}", f"--key={key}")
-        self.helm({"s3.replicas": 1, "s3.tlsSecret": "s3"})
+        self.helm({"s3.replicas": 1, "s3.tlsSecret": "s3", "console.replicas": 1, "console.tlsSecret": "s3"})
         self.await_ready()
         gateway = next(pod for name, pod in self.kubelet.pods.items() if "s3" in name)
         require("https://fs-s3." in write_object(self.admin, gateway.ip), "the gateway has not registered")
-        self.helm({"s3.replicas": 0})
-        wait_for("the gateway to stop", lambda: not any("s3" in name for name in self.kubelet.pods))
-        print("helm: an S3 gateway enrolled and stored an object")
+        sign_in(self.admin, next(pod for name, pod in self.kubelet.pods.items() if "console" in name).ip)
+        self.helm({"s3.replicas": 0, "console.replicas": 0})
+        wait_for("the gateways to stop", lambda: not any(re.match("fs-(s3|console)", it) for it in self.kubelet.pods))
+        print("helm: an S3 gateway stored an object, and the console signed the administrator in")
 
     def scale_up(self):
         self.admin.shell("skerry key rotate --ca")
@@ -252,6 +264,7 @@ class ComposeScenario:
         containers = self.up()
         write_file(containers["admin"])
         write_object(containers["admin"], containers["s3"].ip)
+        sign_in(containers["admin"], containers["console"].ip)
         print("compose: the cluster initialized itself and stored a file and an object")
         for container in containers.values():
             container.stop(0)

@@ -8,6 +8,7 @@ import secrets
 import shlex
 import signal
 import ssl
+import socket
 import subprocess
 import tempfile
 import threading
@@ -237,6 +238,9 @@ class Pod(threading.Thread):
             elif get := probe.get("httpGet"):
                 port = next(it["containerPort"] for it in spec["ports"] if it["name"] == get["port"])
                 urllib.request.urlopen(f"http://{self.ip}:{port}{get['path']}", timeout=probe["timeoutSeconds"]).read()
+            elif tcp := probe.get("tcpSocket"):
+                port = next(it["containerPort"] for it in spec["ports"] if it["name"] == tcp["port"])
+                socket.create_connection((self.ip, port), 5).close()
             return True
         except (Failure, OSError):
             return False

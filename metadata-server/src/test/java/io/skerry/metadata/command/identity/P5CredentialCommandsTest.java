@@ -286,6 +286,65 @@ class P5CredentialCommandsTest {
     return new Credential(id, Role.USER, user, 0, 900, terms, detail);
   }
 
+  @Test
+  void sessionOfAUserLastsWhileItIsUsed() {
+    long day = Duration.ofDays(1).toMillis();
+    Credential user = session(Role.USER, "alice", "");
+    Credential admin = session(Role.ADMIN, "admin", "");
+    runOk(new ExtendSession(user.key(), 29 * day));
+    runOk(new ExtendSession(admin.key(), day / 4));
+    runOk(new ExtendSession(user.key(), 59 * day));
+
+    assertEquals(59 * day, root.get(user.key()).orElseThrow().expiresAtMillis());
+    assertEquals(day / 2, root.get(admin.key()).orElseThrow().expiresAtMillis());
+  }
+
+  @Test
+  void sessionEndsOnlyWithItsOwnUsersDevice() {
+    Credential laptop = device(Role.USER, "alice", TokenScope.FULL, FIRST_ADMIN);
+    assertEquals("", session(Role.USER, "alice", FIRST_ADMIN).terms().createdBy());
+    byte[] hash = new byte[32];
+    var terms = new CredentialTerms("", TokenScope.FULL, laptop.id());
+    runOk(
+        new CreateToken(
+            ALICE, hash, Role.USER, "alice", new Node.Location("a", "r1"), 9, 1, terms));
+    CreateSession signIn = new CreateSession(hash, "ab".repeat(32), 0, "");
+    runOk(signIn);
+
+    runOk(revoke(ALICE, "", laptop));
+    runOk(signIn);
+    assertEquals(1, root.scanAll(Credential.of(CredentialKind.SESSION)).size());
+  }
+
+  @Test
+  void usersInviteOnlyThemselvesAndWithinLimits() {
+    var location = new Node.Location("a", "r1");
+    for (Role role : List.of(Role.ADMIN, Role.OPERATOR, Role.GATEWAY, Role.STORAGE)) {
+      assertTrue(
+          run(new CreateToken(ALICE, new byte[32], role, "alice", location, 9, 1))
+              instanceof Outcome.Rejected);
+    }
+    assertTrue(
+        run(new CreateToken(ALICE, new byte[32], Role.USER, "bob", location, 9, 1))
+            instanceof Outcome.Rejected);
+    for (int i = 0; i <= BrowserSessions.MAX_SESSIONS; i++) {
+      var _ = session(Role.USER, "alice", "");
+    }
+    runOk(new CreateToken(ALICE, new byte[32], Role.USER, "alice", location, 9, 1));
+
+    assertEquals(
+        BrowserSessions.MAX_SESSIONS, root.scanAll(Credential.of(CredentialKind.SESSION)).size());
+    assertEquals(20, root.scanAll(Token.all()).size());
+  }
+
+  private Credential session(Role role, String name, String creator) {
+    byte[] token = invite(role, name, TokenScope.FULL, creator);
+    String hash = "ee%014x".formatted(++serial).repeat(4);
+    runOk(new CreateSession(token, hash, 0, "Firefox"));
+    return root.get(Credential.key(CredentialKind.SESSION, role, name, Credential.idOf(hash)))
+        .orElseThrow();
+  }
+
   private CreateToken invitation(Role role, String name, TokenScope scope, String creator) {
     byte[] hash = new byte[32];
     hash[0] = (byte) ++serial;

@@ -1,25 +1,27 @@
-{{- if .Values.s3.replicas }}
-{{- with dict "role" "s3" "Release" .Release "Chart" .Chart "Values" .Values }}
-{{- $s3 := .Values.s3 }}
+{{- range $role, $port := dict "s3" 9430 "console" 9440 }}
+{{- $gateway := get $.Values $role }}
+{{- if $gateway.replicas }}
+{{- with dict "role" $role "Release" $.Release "Chart" $.Chart "Values" $.Values }}
+---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-s3
+  name: {{ .Release.Name }}-{{ $role }}
   labels: {{- include "skerry.labels" . | nindent 4 }}
 spec:
-  type: {{ $s3.serviceType }}
+  type: {{ $gateway.serviceType }}
   selector: {{- include "skerry.selector" . | nindent 4 }}
   ports:
-    - {name: https, port: 9430}
+    - {name: https, port: {{ $port }}}
 ---
 # Gateways keep no state. Each pod enrolls with an identity of its own.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}-s3
+  name: {{ .Release.Name }}-{{ $role }}
   labels: {{- include "skerry.labels" . | nindent 4 }}
 spec:
-  replicas: {{ $s3.replicas }}
+  replicas: {{ $gateway.replicas }}
   selector:
     matchLabels: {{- include "skerry.selector" . | nindent 6 }}
   template:
@@ -27,12 +29,14 @@ spec:
       labels: {{- include "skerry.labels" . | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: server
+        {{- if eq $role "s3" }}
         prometheus.io/scrape: "true"
         prometheus.io/port: "9432"
+        {{- end }}
     spec:
       {{- include "skerry.pod" . | nindent 6 }}
-      nodeSelector: {{ toJson $s3.nodeSelector }}
-      tolerations: {{ toJson $s3.tolerations }}
+      nodeSelector: {{ toJson $gateway.nodeSelector }}
+      tolerations: {{ toJson $gateway.tolerations }}
       affinity:
         podAntiAffinity:
           {{- $selector := dict "matchLabels" (include "skerry.selector" . | fromYaml) }}
@@ -55,21 +59,27 @@ spec:
           {{- include "skerry.container" . | nindent 10 }}
           {{- include "skerry.resources" . | nindent 10 }}
           args:
+            {{- if eq $role "s3" }}
             - s3
             - serve
-            - --site={{ .Values.site }}
-            - --listen=0.0.0.0:9430
             - --status-listen=0.0.0.0:9432
+            {{- else }}
+            - console
+            - --shared
+            {{- end }}
+            - --site={{ .Values.site }}
+            - --listen=0.0.0.0:{{ $port }}
             - --tls-cert=/etc/skerry/tls/tls.crt
             - --tls-key=/etc/skerry/tls/tls.key
-            - --public-url={{ $s3.publicUrl | default (printf "https://%s:9430" (include "skerry.domain" .)) }}
-            {{- with $s3.domain }}
+            - --public-url={{ $gateway.publicUrl | default (printf "https://%s:%d" (include "skerry.domain" .) $port) }}
+            {{- with $gateway.domain }}
             - --domain={{ . }}
             {{- end }}
           env:
-            - {name: SKERRY_JAVA_OPTS, value: {{ printf "-Xmx%dm %s" (int $s3.heapMiB) .Values.javaOptions | quote }}}
+            - {name: SKERRY_JAVA_OPTS, value: {{ printf "-Xmx%dm %s" (int $gateway.heapMiB) .Values.javaOptions | quote }}}
           ports:
-            - {name: https, containerPort: 9430}
+            - {name: https, containerPort: {{ $port }}}
+          {{- if eq $role "s3" }}
             - {name: status, containerPort: 9432}
           startupProbe:
             httpGet: {path: /livez, port: status}
@@ -85,6 +95,11 @@ spec:
             httpGet: {path: /readyz, port: status}
             periodSeconds: 5
             timeoutSeconds: 5
+          {{- else }}
+          readinessProbe:
+            tcpSocket: {port: https}
+            periodSeconds: 5
+          {{- end }}
           volumeMounts:
             - {name: home, mountPath: /var/lib/skerry}
             - {name: tmp, mountPath: /tmp}
@@ -95,7 +110,8 @@ spec:
           projected:
             defaultMode: 0440
             sources:
-              - secret: {name: {{ required "s3.tlsSecret must name a TLS Secret" $s3.tlsSecret | quote }}}
+              - secret: {name: {{ required (printf "%s.tlsSecret must name a TLS Secret" $role) $gateway.tlsSecret | quote }}}
         {{- include "skerry.volumes" (dict "role" "gateway" "Release" .Release) | nindent 8 }}
+{{- end }}
 {{- end }}
 {{- end }}
