@@ -79,7 +79,7 @@ class ShowCommandsTest {
             + " compression=none inline-threshold=1025 trash=7d quota-bytes=1536M quota-inodes=99"
             + " snapshots-hourly=0 snapshots-daily=0 snapshots-weekly=0 versions=5"
             + " versions-max-age=30d history-bytes=2G history-rows=5000"
-            + " leader-site=none voters=default";
+            + " links=forbidden leader-site=none voters=default";
     assertEquals("/tuned: " + changed, text("namespace set tuned " + changed));
     assertEquals(changed, settings("tuned"));
 

@@ -1,5 +1,6 @@
 package io.skerry.testkit.security;
 
+import static io.skerry.testkit.security.TestCredentials.TIMEOUT;
 import static io.skerry.testkit.security.TestCredentials.assertRefused;
 import static io.skerry.testkit.security.TestCredentials.awaitUnauthenticated;
 import static io.skerry.testkit.security.TestCredentials.connect;
@@ -12,24 +13,35 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
+import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.Scopes;
+import io.skerry.proto.rpc.AuthenticateLinkRequest;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
+import io.skerry.proto.rpc.IssuedCertificate;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.console.TestSharedConsole;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// P5: a gateway has no file access, and acts for a user only with a signature of that user's key.
 @Tag("e2e")
@@ -58,6 +71,20 @@ class P5GatewayRoleTest {
       GatewayService/GetBucketCors
       GatewayService/ListBuckets
       GatewayService/RegisterGateway
+      """;
+
+  private static final String PERMITTED_FOR_LINKS =
+      """
+      CallService/Multiplex
+      ClusterService/ListServers
+      NamespaceService/List
+      NamespaceService/OpenFile
+      NamespaceService/Stat
+      SessionService/EndSession
+      SessionService/LeaseChunks
+      SessionService/LeaseFiles
+      SessionService/OpenSession
+      SessionService/RenewSession
       """;
 
   private static final int KEYS = 20;
@@ -92,6 +119,47 @@ class P5GatewayRoleTest {
     String storage = cluster.server("s1").node().address();
     assertEquals(List.of(), P5OperatorRoleTest.permitted(config, storage, Role.STORAGE, "Chunk.*"));
     assertRefused(ErrorCode.ROLE_REFUSED, () -> client.files().stat("/s3"));
+  }
+
+  @Test
+  @ResourceLock(TestSharedConsole.LOCK)
+  void certificateOfALinkOnlyReadsItsDirectory(LocalCluster cluster) throws Exception {
+    client.files().extension(ConsoleGateway.class).register("https://console.example");
+    long directory = alice.files().createDirectory("/demo/role-linked", 0755).inode();
+    String url = alice.files().shares().createLink("/demo/role-linked", TIMEOUT, "", "").url();
+    KeyPair keys = new KeyPair(config.tls().chain().getFirst().getPublicKey(), config.tls().key());
+    var request =
+        AuthenticateLinkRequest.newBuilder()
+            .setSecret(url.substring(url.lastIndexOf('/') + 1))
+            .setPublicKey(ByteString.copyFrom(keys.getPublic().getEncoded()));
+    IssuedCertificate issued;
+    try (RawClient raw = new RawClient(cluster.metadataServers(), config.tls())) {
+      issued =
+          raw.call(GatewayServiceGrpc.getAuthenticateLinkMethod(), request.build())
+              .getCertificate();
+    }
+    var tls =
+        new MutualTls(
+            keys.getPrivate(),
+            Pem.certificates(issued.getChain()),
+            TrustBundle.parse(issued.getCaCertificates()));
+    ClientConfig link = ClientConfig.of(config.cluster(), config.servers(), tls).withoutCaches();
+
+    assertEquals(
+        PERMITTED_FOR_LINKS.lines().toList(),
+        P5OperatorRoleTest.permitted(
+            link, cluster.metadataServers().getFirst(), Role.METADATA, "(?!Join|Chunk).*"));
+    assertEquals(
+        List.of("ChunkService/Read"),
+        P5OperatorRoleTest.permitted(
+            link, cluster.server("s1").node().address(), Role.STORAGE, "Chunk.*"));
+    try (Skerry visitor = Skerry.connect(link)) {
+      assertEquals(directory, visitor.files().stat("/demo").inode());
+      assertEquals(directory, visitor.files().stat("/s3").inode());
+      assertRefused(
+          ErrorCode.ROLE_REFUSED,
+          () -> visitor.files().impersonate(new PosixUser(1, 1, List.of())).stat("/demo"));
+    }
   }
 
   @Test

@@ -51,13 +51,15 @@ public final class SharedConsole implements AutoCloseable {
       DeviceLogin devices = new DeviceLogin();
       SharedSessions sessions = new SharedSessions(gateway, devices);
       closers.push(sessions::close);
+      LinkVisits visits = new LinkVisits(gateway, sessions);
+      closers.push(visits::close);
       Routes anonymous = new Routes();
       anonymous.get("/api/console", _ -> description.join());
       devices.registerAnonymous(anonymous);
       var settings = new WebServer.Settings("console", MAX_CONNECTIONS, _ -> {});
       WebServer server =
           new WebServer(
-              listener.address(), settings, new ConsoleHandler(listener, anonymous, sessions));
+              listener.address(), settings, new ConsoleHandler(listener, anonymous, visits));
       closers.push(server::close);
       url = listener.url(server);
       description.complete(new Description(true, url.toString(), loginCommand(listener, url)));

@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.AuthenticateLinkReply;
 import io.skerry.proto.rpc.AuthenticateLinkRequest;
 import io.skerry.proto.rpc.UnlockLinkReply;
 import io.skerry.proto.rpc.UnlockLinkRequest;
+import io.skerry.proto.types.Role;
 import java.util.Optional;
 
 /// Verifies what the visitor of a share link presents to a shared console, and issues the link's
@@ -73,6 +74,7 @@ final class LinkExchange {
   private static Credential find(RootGroupSnapshot rows, String secret, long nowMillis) {
     return rows.usableLink(Credential.idOf(LinkSecrets.hash(secret)), nowMillis)
         .filter(it -> LinkSecrets.matches(secret, it.link().hash()))
+        .filter(it -> rows.suspension(Role.USER, it.name(), nowMillis).isEmpty())
         .orElseThrow(() -> RpcException.notFound("the link is unknown, revoked or expired"));
   }
 

@@ -58,9 +58,16 @@ public final class DownloadRoutes {
 
   private final TransferMemory memory = new TransferMemory();
   private final FileSystem files;
+  private final int maxSelectionChars;
 
   public DownloadRoutes(FileSystem files) {
+    this(files, MAX_SELECTION_CHARS);
+  }
+
+  /// @param maxSelectionChars lower for anonymous callers
+  DownloadRoutes(FileSystem files, int maxSelectionChars) {
     this.files = files;
+    this.maxSelectionChars = maxSelectionChars;
   }
 
   /// Adds the endpoints.
@@ -120,7 +127,7 @@ public final class DownloadRoutes {
     List<String> relative =
         paths.stream().map(path -> path.text().substring(prefix.length() + 1)).toList();
     if (relative.stream().mapToInt(it -> it.length() + STRING_OVERHEAD_CHARS).sum()
-        > MAX_SELECTION_CHARS) {
+        > maxSelectionChars) {
       throw ApiException.badRequest("Too many items are selected; download their folder instead");
     }
     if (paths.size() == 1) { // a refusal is clearer than an archive with nothing but a report

@@ -24,6 +24,7 @@ public final class FileRoutes implements AutoCloseable {
     new VersionRoutes(skerry).register(routes);
     new SnapshotRoutes(skerry.files().snapshots()).register(routes);
     new TrashRoutes(skerry).register(routes);
+    new LinkRoutes(skerry).register(routes);
     restores.register(routes);
     routes.get(
         "/api/files/diagnosis",

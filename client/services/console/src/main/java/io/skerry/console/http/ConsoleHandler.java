@@ -24,7 +24,8 @@ import org.eclipse.jetty.util.Callback;
 public final class ConsoleHandler extends Handler.Abstract {
   private static final String DOWNLOADS = "/download/";
   private static final String BEARER = "Bearer ";
-  private static final int MAX_TICKETS = 4096;
+  private static final int MAX_TICKETS = 16_384;
+  private static final int MAX_TICKETS_PER_CLIENT = 100;
   private static final Duration TICKET_LIFETIME = Duration.ofMinutes(1);
 
   record Token(String token) {}
@@ -139,8 +140,12 @@ public final class ConsoleHandler extends Handler.Abstract {
                 ticket.download().send(response);
                 return ticket;
               });
-    } catch (ApiException e) {
-      throw e.status() == HttpStatus.UNAUTHORIZED_401 ? expired : e;
+    } catch (IOException | ApiException e) {
+      ApiException failure = ApiException.of(e);
+      if (failure.status() == HttpStatus.UNAUTHORIZED_401 || failure.isUnauthenticated()) {
+        throw expired;
+      }
+      throw e;
     }
   }
 
@@ -184,6 +189,12 @@ public final class ConsoleHandler extends Handler.Abstract {
 
   private Map<String, String> newTicket(Ticket ticket) {
     String token = TokenStore.newToken();
+    // Otherwise one caller, such as the visitor of a link, could displace everybody's tickets.
+    if (tickets.asMap().values().stream().filter(it -> it.routes().equals(ticket.routes())).count()
+        >= MAX_TICKETS_PER_CLIENT) {
+      throw new ApiException(
+          HttpStatus.TOO_MANY_REQUESTS_429, "BUSY", "Too many downloads are waiting; try again");
+    }
     tickets.put(token, ticket);
     return Map.of("url", DOWNLOADS + token);
   }

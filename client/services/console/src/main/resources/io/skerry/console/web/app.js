@@ -1,6 +1,6 @@
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
-import { session, signIn, signOut, site } from './lib/api.js';
+import { linkSecret, session, signIn, signOut, site } from './lib/api.js';
 import { html } from './lib/html.js';
 import { useQuery } from './lib/query.js';
 import { isOperator, ROLE_TITLES, seesCluster } from './lib/roles.js';
@@ -15,6 +15,7 @@ import { OverviewPage } from './pages/overview.js';
 import { LoginLinkPage, SignInPage } from './pages/sign-in.js';
 import { SyncPage } from './pages/sync.js';
 import { UsersPage } from './pages/users.js';
+import { VisitorPage } from './pages/visitor.js';
 import { Button, ErrorState, Notice, PageHeader } from './ui/components.js';
 import { closeDialogs, Overlays } from './ui/dialogs.js';
 import { Icon } from './ui/icons.js';
@@ -119,4 +120,4 @@ function App() {
     : html`<${SignInPage} identity=${identity} />`;
 }
 
-render(html`<${App} />`, document.getElementById('app'));
+render(html`<${linkSecret === undefined ? App : VisitorPage} />`, document.getElementById('app'));

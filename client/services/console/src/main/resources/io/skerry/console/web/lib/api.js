@@ -10,6 +10,20 @@ export const session = createStore();
 /** `{ shared }`, and for a shared console `{ url, loginCommand }`. Known before the session is. */
 export const site = createStore({});
 
+const secretInUrl = () => location.hash.match(/^#\/link\/([\w-]*)/)?.[1];
+
+/** The secret of the share link that this page shows, if any. Such a page never uses the browser's session. */
+export const linkSecret = secretInUrl();
+addEventListener('hashchange', () => secretInUrl() !== linkSecret && location.reload());
+
+/** The error with which the link was last refused, if it was. */
+export const linkRefusal = createStore();
+
+const LINK_KEY = `skerry.link.${linkSecret}`;
+
+const currentToken = () =>
+  linkSecret === undefined ? localStorage.getItem(TOKEN_KEY) : sessionStorage.getItem(LINK_KEY) ?? `link.${linkSecret}`;
+
 export class ApiError extends Error {
   constructor(status, { code, message }) {
     // Messages quote file names, which must not reorder the text around them.
@@ -20,10 +34,10 @@ export class ApiError extends Error {
 }
 
 const disconnected = () =>
-  site.get().shared ? 'Check your network connection' : 'Check that "skerry console" is still running';
+  site.get().shared || linkSecret ? 'Check your network connection' : 'Check that "skerry console" is still running';
 
 /** Uses XMLHttpRequest because fetch cannot report upload progress. */
-function request(method, url, { body, signal, onProgress, token = localStorage.getItem(TOKEN_KEY) }) {
+function request(method, url, { body, signal, onProgress, token = currentToken() }) {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const xhr = new XMLHttpRequest();
@@ -35,7 +49,10 @@ function request(method, url, { body, signal, onProgress, token = localStorage.g
     xhr.onload = () => {
       if (xhr.status === 200) return resolve(xhr.response);
       const error = new ApiError(xhr.status, xhr.response ?? { code: 'INTERNAL', message: xhr.statusText });
-      if (xhr.status === 401 && token === localStorage.getItem(TOKEN_KEY)) endSession(error.message);
+      if (xhr.status === 401 && token === currentToken()) {
+        if (linkSecret === undefined) endSession(error.message);
+        else linkRefusal.set(error);
+      }
       reject(error);
     };
     xhr.onerror = () =>
@@ -85,6 +102,13 @@ export async function signIn(token) {
   return reason;
 }
 
+/** Exchanges the link's password for a token, which this tab keeps. */
+export async function unlockLink(password) {
+  const { token } = await request('POST', '/api/login', { token: `link.${linkSecret}.${encodeURIComponent(password)}` });
+  sessionStorage.setItem(LINK_KEY, token);
+  linkRefusal.set(undefined);
+}
+
 export async function signOut() {
   const failure = await post('/api/logout').then(() => null, (error) => error);
   const unconfirmed = failure && failure.status !== 401 && site.get().shared;
@@ -94,4 +118,4 @@ export async function signOut() {
 }
 
 // Follow sign-in and sign-out in other tabs.
-addEventListener('storage', (event) => event.key === TOKEN_KEY && signIn());
+addEventListener('storage', (event) => event.key === TOKEN_KEY && linkSecret === undefined && signIn());
