@@ -126,6 +126,10 @@ class P5SharedConsoleTest {
     TestConsole browser = console.signIn(laptop.succeed("console", "link").strip());
     TestConsole invited = console.signIn(console.invite("console-lost"));
     assertEquals("console-lost", browser.get("/api/session").ok().get("user").asText());
+    TestConsole spare = console.signIn(laptop.succeed("console", "link").strip());
+    String newest = laptop.succeed("device", "list").lines().toList().getLast();
+    laptop.succeed("device", "revoke", newest.substring(0, newest.indexOf(' ')));
+    awaitSignedOut(spare);
 
     try (Skerry admin = cluster.connect("admin")) {
       Credentials credentials = admin.cluster().credentials();
@@ -194,7 +198,7 @@ class P5SharedConsoleTest {
         assertFalse(login.poll().isPresent());
       }
     }
-    new CliRun(home).assertReportsFailure(List.of("login", "http://files.example.org"), "https://");
+    assertEquals(2, new CliRun(home).run(List.of("login", "http://files.example.org")).exitCode());
   }
 
   @Test

@@ -5,9 +5,11 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Credentials;
 import io.skerry.proto.types.CredentialKind;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,13 +40,17 @@ public abstract class CredentialList extends Subcommand {
     if (all && !user.isEmpty()) {
       throw CommandException.usage("specify either a user or --all");
     }
-    return AdminRunner.run(
-        context(),
-        cluster ->
-            print(
-                all
-                    ? cluster.credentials().listAll(kind)
-                    : cluster.credentials().list(kind, user)));
+    return AdminRunner.run(context(), cluster -> print(list(cluster.credentials())));
+  }
+
+  private List<CredentialStatus> list(Credentials credentials) throws IOException {
+    List<CredentialStatus> found = new ArrayList<>();
+    // To a user, a signed-in browser is another device.
+    for (CredentialKind it :
+        kind == CredentialKind.DEVICE ? List.of(kind, CredentialKind.SESSION) : List.of(kind)) {
+      found.addAll(all ? credentials.listAll(it) : credentials.list(it, user));
+    }
+    return found;
   }
 
   private void print(List<CredentialStatus> credentials) throws IOException {
@@ -61,9 +67,18 @@ public abstract class CredentialList extends Subcommand {
           it.created(),
           devices ? it.role() : expiry(it),
           it.scope().describe(),
-          devices && it.current() ? (it.note() + " (this device)").strip() : it.note());
+          (it.note() + remark(it)).strip());
     }
     table.print(terminal());
+  }
+
+  private static String remark(CredentialStatus credential) {
+    if (credential.kind() == CredentialKind.SESSION) {
+      return " (browser)";
+    }
+    return credential.kind() == CredentialKind.DEVICE && credential.current()
+        ? " (this device)"
+        : "";
   }
 
   /// Formats the expiry of a credential.

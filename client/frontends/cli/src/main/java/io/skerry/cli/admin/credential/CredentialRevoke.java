@@ -4,7 +4,10 @@ import io.skerry.cli.config.AdminCommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialRevocation;
 import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.Credentials;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import picocli.CommandLine.Option;
@@ -29,7 +32,7 @@ public abstract class CredentialRevoke extends AdminCommand {
   @Override
   protected final void run(ClusterAdmin cluster) throws IOException {
     confirm(cluster, id);
-    CredentialRevocation result = cluster.credentials().revoke(kind, id);
+    CredentialRevocation result = revoke(cluster.credentials());
     if (json) {
       terminal().json(result);
       return;
@@ -44,13 +47,27 @@ public abstract class CredentialRevoke extends AdminCommand {
       printLine("cancelled the join token for " + holder);
     }
     for (CredentialStatus device : result.invitedDevices()) {
-      terminal().note(describe(device) + " joined by its invitation and remains valid");
+      terminal()
+          .note(
+              describe(device)
+                  + " joined by its invitation and remains valid; revoke it too if you do not know it");
     }
     if (result.revoked().stream().anyMatch(it -> it.role() == Role.GATEWAY)) {
       terminal()
           .error(
               "warning: if this gateway was compromised, also revoke the S3 keys, browser sessions"
                   + " and links that were used through it; they still work at other gateways");
+    }
+  }
+
+  private CredentialRevocation revoke(Credentials credentials) throws IOException {
+    try {
+      return credentials.revoke(kind, id);
+    } catch (SkerryException e) {
+      if (kind == CredentialKind.DEVICE && e.errorCode() == ErrorCode.NOT_FOUND) {
+        return credentials.revoke(CredentialKind.SESSION, id); // listed with the devices
+      }
+      throw e;
     }
   }
 

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /// Lists devices.
 @Command(
     name = "list",
-    header = "List the devices that have joined as a user.",
+    header = "List a user's devices and signed-in browsers.",
     description = "With --all, the list includes gateways.",
     footer = {"  skerry device list", "  skerry --as admin device list --all --json"})
 public final class DeviceList extends CredentialList {

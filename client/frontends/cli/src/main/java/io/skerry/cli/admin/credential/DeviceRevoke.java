@@ -11,9 +11,9 @@ import picocli.CommandLine.Option;
 /// Revokes a device.
 @Command(
     name = "revoke",
-    header = "Revoke one device, such as a lost laptop. Takes effect within a minute.",
+    header = "Revoke one device or browser, such as a lost laptop. Takes effect within a minute.",
     description =
-        "Also revokes the access tokens, S3 keys and unused join tokens that were created from"
+        "Also revokes the tokens, keys, links and browser sessions that were created from"
             + " it. Other devices keep working.",
     footer = {"  skerry device revoke 9b1c44e07a3d52f8"})
 public final class DeviceRevoke extends CredentialRevoke {
