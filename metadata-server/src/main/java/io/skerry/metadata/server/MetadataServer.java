@@ -345,7 +345,7 @@ public final class MetadataServer implements AutoCloseable {
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
         new CredentialHandlers(shared, clusterView.servers()).bindService(),
-        new GatewayHandlers(shared, clusterView.servers()).bindService(),
+        new GatewayHandlers(shared, clusterView.servers(), provider).bindService(),
         new SignOnHandlers(shared, provider).bindService(),
         new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),

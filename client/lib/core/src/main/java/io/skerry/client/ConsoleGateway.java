@@ -3,6 +3,7 @@ package io.skerry.client;
 import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.PeerIdentity;
 import java.time.Instant;
+import java.util.Optional;
 
 /// The calls of a shared console, whose client has the gateway role. The role has no file access:
 /// it exchanges the secrets that browsers present for clients that act as their users (ADR 0051).
@@ -18,11 +19,29 @@ public interface ConsoleGateway {
   /// @throws SkerryException TOKEN_REFUSED if the token is malformed, expired or already used
   String signIn(String joinToken, String note) throws SkerryException;
 
+  /// Starts a sign-in through the identity provider (ADR 0052). Nothing is stored.
+  ///
+  /// @return empty if no provider is configured
+  /// @throws SkerryException TOKEN_REFUSED if the provider is not available
+  Optional<Authorization> beginSignIn(String redirectUri) throws SkerryException;
+
+  /// Redeems the provider's code for a browser session, and creates the account if it is new. The
+  /// browser must first check that the provider returned the state that it has kept.
+  ///
+  /// @return the session's secret, which only the browser should keep
+  /// @throws SkerryException TOKEN_REFUSED or NOT_PERMITTED, with a reason for the person
+  String finishSignIn(String redirectUri, String code, String verifier, String note)
+      throws SkerryException;
+
+  /// The provider's login page, and the two secrets that the browser keeps while it is there.
+  record Authorization(String url, String state, String verifier) {}
+
   /// Creates a client that acts for a session and caches no metadata. It shares this client's
   /// threads and memory budget, and renews its certificate by itself. Once the session has ended,
   /// its calls fail with UNAUTHENTICATED. The caller must close it before this client.
   ///
-  /// @throws SkerryException NOT_FOUND if the secret is not that of a valid session
+  /// @throws SkerryException NOT_FOUND if the secret is not that of a valid session; TOKEN_REFUSED
+  ///   if the account is suspended
   Visitor connect(String secret) throws SkerryException;
 
   /// Ends a session, if it has not ended yet.
@@ -49,5 +68,13 @@ public interface ConsoleGateway {
   record OpenLink(Skerry client, String path, Instant expires) {}
 
   /// A browser's client, and the user and role with which it acts.
-  record Visitor(Skerry client, PeerIdentity identity) {}
+  ///
+  /// @param userClient has the user role, for a person who is an operator through the identity
+  ///   provider; must be closed too
+  record Visitor(Skerry client, PeerIdentity identity, Optional<Skerry> userClient) {
+    /// Returns the client for the person's own files and credentials.
+    public Skerry personalClient() {
+      return userClient.orElse(client);
+    }
+  }
 }

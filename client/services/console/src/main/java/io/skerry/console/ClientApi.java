@@ -1,5 +1,6 @@
 package io.skerry.console;
 
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
@@ -11,7 +12,6 @@ import io.skerry.console.api.SyncRoutes;
 import io.skerry.console.api.UserRoutes;
 import io.skerry.console.files.FileRoutes;
 import io.skerry.console.http.Routes;
-import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -23,9 +23,9 @@ final class ClientApi implements AutoCloseable {
   private final FileRoutes files;
 
   /// @param diagnosis supplies the advice for an outage; see [Outage#of]
-  ClientApi(
-      Skerry skerry, PeerIdentity identity, Function<QuorumReport, Optional<Outage>> diagnosis) {
-    new SessionRoutes(identity).register(routes);
+  ClientApi(ConsoleGateway.Visitor visitor, Function<QuorumReport, Optional<Outage>> diagnosis) {
+    Skerry skerry = visitor.client();
+    new SessionRoutes(visitor).register(routes);
     overview = new OverviewRoutes(skerry, diagnosis);
     overview.register(routes);
     new NodeRoutes(skerry).register(routes);
@@ -33,7 +33,7 @@ final class ClientApi implements AutoCloseable {
     new SyncRoutes(skerry).register(routes);
     new NamespaceRoutes(skerry).register(routes);
     new UserRoutes(skerry).register(routes);
-    files = new FileRoutes(skerry);
+    files = new FileRoutes(visitor.personalClient());
     files.register(routes);
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.console;
 
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
@@ -49,7 +50,7 @@ public final class Console implements AutoCloseable {
         PeerIdentity.of(config.tls().chain().getFirst())
             .orElseThrow(
                 () -> new IllegalArgumentException("the certificate has no Skerry identity"));
-    api = new ClientApi(skerry, identity, diagnosis);
+    api = new ClientApi(new ConsoleGateway.Visitor(skerry, identity, Optional.empty()), diagnosis);
     sessions = new Sessions(api.routes(), InstantSource.system());
     Routes anonymous = new Routes();
     anonymous.get("/api/console", _ -> Map.of("shared", false));

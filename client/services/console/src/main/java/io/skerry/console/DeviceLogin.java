@@ -102,7 +102,7 @@ public final class DeviceLogin {
       PeerIdentity user = visitor.identity();
       Role role = request.privileged() ? user.role() : Role.USER;
       token.complete(
-          visitor.client().cluster().createJoinToken(role, user.name(), "", "", TOKEN_TTL));
+          visitor.personalClient().cluster().createJoinToken(role, user.name(), "", "", TOKEN_TTL));
     } finally {
       token.complete("");
     }

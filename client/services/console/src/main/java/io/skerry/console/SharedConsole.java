@@ -56,6 +56,7 @@ public final class SharedConsole implements AutoCloseable {
       Routes anonymous = new Routes();
       anonymous.get("/api/console", _ -> description.join());
       devices.registerAnonymous(anonymous);
+      new ProviderRoutes(gateway, () -> description.join().url()).register(anonymous);
       var settings = new WebServer.Settings("console", MAX_CONNECTIONS, _ -> {});
       WebServer server =
           new WebServer(

@@ -32,10 +32,11 @@ final class SharedSessions implements Authenticator, AutoCloseable {
   private final ConsoleGateway gateway;
   private final DeviceLogin devices;
 
-  private record Session(Skerry client, ClientApi api) {
+  private record Session(ConsoleGateway.Visitor visitor, ClientApi api) {
     void close() {
       api.close();
-      client.close();
+      visitor.client().close();
+      visitor.userClient().ifPresent(Skerry::close);
     }
   }
 
@@ -85,13 +86,9 @@ final class SharedSessions implements Authenticator, AutoCloseable {
   }
 
   private Session session(ConsoleGateway.Visitor visitor) {
-    ClientApi api =
-        new ClientApi(
-            visitor.client(),
-            visitor.identity(),
-            report -> Outage.of(report, "skerry", /* dev= */ false));
+    ClientApi api = new ClientApi(visitor, report -> Outage.of(report, "skerry", /* dev= */ false));
     devices.register(api.routes(), visitor);
-    return new Session(visitor.client(), api);
+    return new Session(visitor, api);
   }
 
   private <T> T authenticate(LeaderCall<T> call) throws IOException {

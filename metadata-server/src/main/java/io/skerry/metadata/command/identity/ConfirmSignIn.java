@@ -3,6 +3,7 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ProviderAccount;
@@ -13,13 +14,14 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ProviderSettings;
+import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Records a verified sign-in, and creates the account at the first one. A person who has left the
-/// admission group is suspended, which the caller must check for.
+/// Records a verified sign-in and creates its session, and the account at the first one. A person
+/// who has left the admission group is suspended instead, and gets no session.
 ///
 /// @param providerCreatedAtMillis identifies the key that wraps the refresh token
 /// @param preferredName a valid user name; gets a number if it is or was in use
@@ -28,8 +30,13 @@ public record ConfirmSignIn(
     long providerCreatedAtMillis,
     ProviderAccount.Person person,
     String preferredName,
-    ProviderAccount.Lease lease)
+    ProviderAccount.Lease lease,
+    Browser browser)
     implements Command {
+  /// @param hash SHA-256 of the session's secret, in hex
+  /// @param note describes the browser
+  public record Browser(String hash, String note) {}
+
   private static final int MAX_STEM_LENGTH = 26;
 
   /// Names that a mount would confuse with accounts of the operating system.
@@ -57,6 +64,17 @@ public record ConfirmSignIn(
         provider,
         account,
         new ProviderAccount.Lease(lease.confirmedAtMillis(), lease.claimValues(), token));
+    ProviderSettings.Mapping mapping = provider.settings().mapping();
+    if (lease.claimValues().contains(mapping.admission())) {
+      var terms =
+          CredentialTerms.NONE.withDefaultNote(
+              CredentialRules.isValidNote(browser.note()) ? browser.note() : "");
+      Role role = mapping.role(lease.claimValues());
+      BrowserSessions.store(
+          state,
+          BrowserSessions.row(
+              role, account.user(), browser.hash(), terms, lease.confirmedAtMillis()));
+    }
     return Outcome.done();
   }
 

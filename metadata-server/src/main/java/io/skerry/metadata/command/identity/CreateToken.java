@@ -106,13 +106,14 @@ public record CreateToken(
 
   /// Users invite their own devices and browsers.
   private void requireOwnDevice(Overlay state) throws RejectedException {
-    if (role != Role.USER
+    if ((role != Role.USER && role != Role.OPERATOR)
+        || (role == Role.OPERATOR && ProviderAccounts.of(state, name).isEmpty())
         || state.get(User.key(name)).filter(it -> it.uid() == caller.uid()).isEmpty()) {
       Permissions.requireSuperuser(caller);
     }
     List<Token> own =
         state.scanAll(Token.all()).stream()
-            .filter(it -> it.role() == Role.USER && it.name().equals(name))
+            .filter(it -> it.role() == role && it.name().equals(name))
             .sorted(Comparator.comparingLong(Token::expiresAtMillis).reversed())
             .toList();
     own.stream().skip(MAX_OWN_TOKENS - 1).forEach(it -> state.delete(it.key()));

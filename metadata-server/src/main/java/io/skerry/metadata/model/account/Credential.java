@@ -130,6 +130,10 @@ public record Credential(
     return new Credential(id, role, name, createdAtMillis, millis, terms, detail);
   }
 
+  public Credential withRole(Role changed) {
+    return new Credential(id, changed, name, createdAtMillis, expiresAtMillis, terms, detail);
+  }
+
   public Credential withDetail(Detail changed) {
     return new Credential(id, role, name, createdAtMillis, expiresAtMillis, terms, changed);
   }

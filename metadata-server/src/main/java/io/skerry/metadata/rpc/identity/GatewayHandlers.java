@@ -7,6 +7,7 @@ import io.skerry.metadata.command.identity.RegisterGateway;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.oidc.ProviderAccess;
 import io.skerry.metadata.query.ReadBuckets;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
@@ -46,14 +47,17 @@ public final class GatewayHandlers implements BindableService {
   private final Mutations mutations;
   private final S3KeyExchange exchange;
   private final SessionCalls sessions;
+  private final SignInCalls signIn;
   private final LinkExchange links;
 
-  public GatewayHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+  public GatewayHandlers(
+      HandlerDependencies shared, AdvertisedServers servers, ProviderAccess provider) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.exchange = new S3KeyExchange(shared, servers);
     this.sessions = new SessionCalls(shared, servers);
+    this.signIn = new SignInCalls(shared, provider);
     this.links = new LinkExchange(shared, servers);
   }
 
@@ -65,6 +69,8 @@ public final class GatewayHandlers implements BindableService {
         .unary(GatewayServiceGrpc.getCreateSessionMethod(), sessions::create)
         .unary(GatewayServiceGrpc.getAuthenticateBrowserMethod(), sessions::authenticate)
         .unary(GatewayServiceGrpc.getSignOutMethod(), sessions::signOut)
+        .unary(GatewayServiceGrpc.getBeginSignInMethod(), signIn::begin)
+        .unary(GatewayServiceGrpc.getFinishSignInMethod(), signIn::finish)
         .unary(GatewayServiceGrpc.getUnlockLinkMethod(), links::unlock)
         .unary(GatewayServiceGrpc.getAuthenticateLinkMethod(), links::authenticate)
         .unary(GatewayServiceGrpc.getFindBucketMethod(), this::findBucket)

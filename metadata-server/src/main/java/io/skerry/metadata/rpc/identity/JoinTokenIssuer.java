@@ -18,6 +18,7 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
@@ -97,15 +98,24 @@ public final class JoinTokenIssuer {
   }
 
   /// Returns whether a user's unlimited device or browser asks for a token for the same user.
-  private static boolean isForSelf(CreateTokenRequest request) {
+  private boolean isForSelf(CreateTokenRequest request) {
     PeerIdentity identity = RequestResolver.identity();
     return identity.role() == Role.USER
-        && request.getRole() == WireEnum.ROLE.encode(Role.USER)
+        && (request.getRole() == WireEnum.ROLE.encode(Role.USER)
+            || (request.getRole() == WireEnum.ROLE.encode(Role.OPERATOR) && isOperatorSession()))
         && request.getName().equals(identity.name())
         && Impersonation.CLAIM.get() == null
         && RequestResolver.credential()
             .filter(it -> it.isPersonal() && it.scope().equals(TokenScope.FULL))
             .isPresent();
+  }
+
+  /// An operator from the identity provider manages devices with a user certificate.
+  private boolean isOperatorSession() {
+    return RequestResolver.credential()
+        .flatMap(it -> resolver.snapshot().credential(CredentialKind.SESSION, it.id()))
+        .filter(session -> session.role() == Role.OPERATOR)
+        .isPresent();
   }
 
   private Role role(CreateTokenRequest request) {

@@ -22,6 +22,8 @@ import io.skerry.proto.rpc.CreateSessionRequest;
 import io.skerry.proto.rpc.SignOutReply;
 import io.skerry.proto.rpc.SignOutRequest;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -62,12 +64,22 @@ final class SessionCalls {
         find(rows, hash(request.getSecret()))
             .filter(it -> it.isValidAt(now))
             .orElseThrow(() -> RpcException.notFound("the browser session has ended"));
+    Optional<String> suspension = rows.suspension(session.role(), session.name(), now);
+    if (suspension.isPresent()) {
+      throw new RpcException(ErrorCode.TOKEN_REFUSED, suspension.get());
+    }
     if (BrowserSessions.isExtensionDue(session, now)) {
       submit(new ExtendSession(session.key(), now));
     }
-    return AuthenticateBrowserReply.newBuilder()
-        .setCertificate(issuer.issue(rows, session, request.getPublicKey(), now))
-        .build();
+    var reply =
+        AuthenticateBrowserReply.newBuilder()
+            .setCertificate(issuer.issue(rows, session, request.getPublicKey(), now));
+    // The operator role has no file access, but this person is also an ordinary user.
+    if (session.role() == Role.OPERATOR && rows.providerAccount(session.name()).isPresent()) {
+      reply.setUserCertificate(
+          issuer.issue(rows, session.withRole(Role.USER), request.getPublicKey(), now));
+    }
+    return reply.build();
   }
 
   SignOutReply signOut(SignOutRequest request) {
@@ -93,7 +105,7 @@ final class SessionCalls {
     return HexFormat.of().formatHex(JoinHandlers.sha256(secret.toByteArray()));
   }
 
-  private static Optional<Credential> find(RootGroupSnapshot rows, String hash) {
+  static Optional<Credential> find(RootGroupSnapshot rows, String hash) {
     return rows.credential(CredentialKind.SESSION, Credential.idOf(hash))
         .filter(it -> it.detail().equals(new Credential.Session(hash)));
   }

@@ -129,6 +129,7 @@ public final class SignOnHandlers implements BindableService {
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     var reply =
         ProviderReply.newBuilder()
+            .setConsoleUrl(rows.consoleUrl())
             .setAccounts(rows.providerAccounts().size())
             .setProblem(access.problem().orElse(""));
     rows.provider().ifPresent(it -> reply.setSettings(ProviderMessages.message(it.settings())));

@@ -51,6 +51,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.SyncJobService", USERS),
           Map.entry("skerry.rpc.v1.BackupService", ADMINS),
           Map.entry("skerry.rpc.v1.StoreService", ADMINS),
+          Map.entry("skerry.rpc.v1.SignOnService", ADMINS),
           Map.entry("skerry.rpc.v1.KeyService", ADMINS),
           Map.entry("skerry.rpc.v1.TaskService", Set.of(Role.WORKER)),
           Map.entry(

@@ -59,6 +59,7 @@ final class RoleMethods {
               methods("Cluster", "WhoAmI ListServers RenewCertificate"),
               methods("Gateway", "RegisterGateway AuthenticateKey"),
               methods("Gateway", "CreateSession AuthenticateBrowser SignOut"),
+              methods("Gateway", "BeginSignIn FinishSignIn"),
               methods("Gateway", "UnlockLink AuthenticateLink"),
               methods("Gateway", "FindBucket ListBuckets GetBucketCors"))
           .flatMap(Function.identity())

@@ -6,11 +6,15 @@ import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.GatewayCertificates.Certificate;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.AuthenticateBrowserReply;
 import io.skerry.proto.rpc.AuthenticateBrowserRequest;
 import io.skerry.proto.rpc.AuthenticateLinkReply;
 import io.skerry.proto.rpc.AuthenticateLinkRequest;
+import io.skerry.proto.rpc.BeginSignInRequest;
 import io.skerry.proto.rpc.CreateSessionRequest;
+import io.skerry.proto.rpc.FinishSignInRequest;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
+import io.skerry.proto.rpc.IssuedCertificate;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.rpc.SignOutRequest;
 import io.skerry.proto.rpc.UnlockLinkRequest;
@@ -21,6 +25,8 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -64,19 +70,57 @@ final class RemoteConsoleGateway implements ConsoleGateway {
             .setSecret(sessionSecret(secret))
             .setPublicKey(issued.publicKey())
             .build();
-    Certificate first = authenticate(request);
+    String trustId = issued.trustId();
+    AuthenticateBrowserReply reply = authenticate(request);
+    Certificate first = issued.parse(reply.getCertificate(), trustId);
+    Optional<Skerry> userClient = Optional.empty();
+    if (reply.hasUserCertificate()) {
+      userClient =
+          Optional.of(
+              issued.connect(
+                  issued.parse(reply.getUserCertificate(), trustId),
+                  () -> renew(request, AuthenticateBrowserReply::getUserCertificate)));
+    }
     return new Visitor(
-        issued.connect(first, () -> authenticate(request)),
-        PeerIdentity.of(first.tls().chain().get(0)).orElseThrow());
+        issued.connect(first, () -> renew(request, AuthenticateBrowserReply::getCertificate)),
+        PeerIdentity.of(first.tls().chain().get(0)).orElseThrow(),
+        userClient);
   }
 
-  private Certificate authenticate(AuthenticateBrowserRequest request) throws SkerryException {
+  private AuthenticateBrowserReply authenticate(AuthenticateBrowserRequest request)
+      throws SkerryException {
+    return calls.queryCluster(GatewayServiceGrpc.getAuthenticateBrowserMethod(), request);
+  }
+
+  private Certificate renew(
+      AuthenticateBrowserRequest request,
+      Function<AuthenticateBrowserReply, IssuedCertificate> field)
+      throws SkerryException {
     String trustId = issued.trustId();
-    return issued.parse(
-        calls
-            .queryCluster(GatewayServiceGrpc.getAuthenticateBrowserMethod(), request)
-            .getCertificate(),
-        trustId);
+    return issued.parse(field.apply(authenticate(request)), trustId);
+  }
+
+  @Override
+  public Optional<Authorization> beginSignIn(String redirectUri) throws SkerryException {
+    var request = BeginSignInRequest.newBuilder().setRedirectUri(redirectUri).build();
+    return Optional.of(calls.queryCluster(GatewayServiceGrpc.getBeginSignInMethod(), request))
+        .filter(reply -> !reply.getUrl().isEmpty())
+        .map(reply -> new Authorization(reply.getUrl(), reply.getState(), reply.getVerifier()));
+  }
+
+  @Override
+  public String finishSignIn(String redirectUri, String code, String verifier, String note)
+      throws SkerryException {
+    ByteString secret = newSecret();
+    var request =
+        FinishSignInRequest.newBuilder()
+            .setRedirectUri(redirectUri)
+            .setCode(code)
+            .setVerifier(verifier)
+            .setSecret(secret)
+            .setNote(note);
+    calls.queryCluster(GatewayServiceGrpc.getFinishSignInMethod(), request.build());
+    return encode(secret);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.skerry.console.http;
 
+import io.skerry.client.admin.SignOn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -58,7 +59,8 @@ final class Assets {
   }
 
   Optional<Asset> find(String path) throws IOException {
-    Matcher name = PATH.matcher(path.equals("/") ? "/index.html" : path);
+    Matcher name =
+        PATH.matcher(path.equals("/") || path.equals(SignOn.CALLBACK_PATH) ? "/index.html" : path);
     if (name.matches()) {
       return load(libraries.getOrDefault(path, ROOT + name.group()), name.group(1));
     }

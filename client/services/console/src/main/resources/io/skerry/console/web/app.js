@@ -1,9 +1,10 @@
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
-import { linkSecret, session, signIn, signOut, site } from './lib/api.js';
+import { linkSecret, session, signOut, site } from './lib/api.js';
 import { html } from './lib/html.js';
+import { start } from './lib/provider.js';
 import { useQuery } from './lib/query.js';
-import { isOperator, ROLE_TITLES, seesCluster } from './lib/roles.js';
+import { ROLE_TITLES, seesCluster, seesFiles } from './lib/roles.js';
 import { href, route } from './lib/router.js';
 import { theme, toggleTheme } from './lib/theme.js';
 import { ConnectPage } from './pages/connect.js';
@@ -19,8 +20,6 @@ import { VisitorPage } from './pages/visitor.js';
 import { Button, ErrorState, Notice, PageHeader } from './ui/components.js';
 import { closeDialogs, Overlays } from './ui/dialogs.js';
 import { Icon } from './ui/icons.js';
-
-const seesFiles = () => !isOperator();
 
 // `allowed` restricts a page to some roles. A page has no link if it has no icon, or if the caller is an ordinary user
 // and the list at `own` is empty.
@@ -112,7 +111,7 @@ function Shell({ identity, page, params }) {
 function App() {
   const { page, params } = route.use();
   const identity = session.use();
-  useLayoutEffect(() => void signIn(), []);
+  useLayoutEffect(() => void start(), []);
   if (!identity) return null;
   if (page === 'login') return html`<${LoginLinkPage} token=${params.token} />`;
   return identity.user

@@ -79,14 +79,15 @@ export async function download(path, params, body) {
   Object.assign(document.createElement('a'), { href: url, download: '' }).click();
 }
 
+export const adoptSession = (token) => localStorage.setItem(TOKEN_KEY, token);
+
 function endSession(reason) {
   localStorage.removeItem(TOKEN_KEY);
   session.set({ reason });
 }
 
-/** Exchanges the login token, if any, for a session. Falls back to the stored session. */
-export async function signIn(token) {
-  let reason;
+/** Exchanges the login token, if any, for a session. Falls back to the stored one, or shows `reason`. */
+export async function signIn(token, reason) {
   try {
     if (site.get().shared === undefined) site.set(await get('/api/console'));
     if (token) localStorage.setItem(TOKEN_KEY, (await request('POST', '/api/login', { token })).token);

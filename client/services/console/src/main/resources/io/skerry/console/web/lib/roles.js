@@ -9,3 +9,6 @@ export const isAdmin = () => session.get().role === 'admin';
 export const isOperator = () => session.get().role === 'operator';
 
 export const seesCluster = () => isAdmin() || isOperator();
+
+/** An operator has files only as a person from the identity provider, who is also an ordinary user. */
+export const seesFiles = () => session.get().files;

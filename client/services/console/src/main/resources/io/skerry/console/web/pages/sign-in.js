@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
-import { session, signIn, site } from '../lib/api.js';
+import { get, session, signIn, site } from '../lib/api.js';
 import { html } from '../lib/html.js';
+import { visitProvider } from '../lib/provider.js';
 import { href } from '../lib/router.js';
 import { Button, CommandLine, Notice } from '../ui/components.js';
 
@@ -15,6 +16,26 @@ const Frame = ({ title, children }) => html`
     ${children}
   </main>`;
 
+/** The button for the identity provider, if there is one, and the way in with a link. */
+function SharedSignIn() {
+  const [provider, setProvider] = useState();
+  const begin = () => get('/api/sso/begin').catch((error) => ({ failure: error.message })).then(setProvider);
+  useEffect(() => void begin(), []);
+  if (!provider) return null;
+  const { authorization, failure } = provider;
+  return html`
+    ${failure && html`<${Notice} tone="warn">${failure}. <${Button} small onClick=${begin}>Retry<//><//>`}
+    ${authorization && html`
+      <${Button} kind="primary" id="sso" onClick=${() => visitProvider(authorization)}>
+        Sign in with ${new URL(authorization.url).hostname}
+      <//>`}
+    <p class="muted">
+      ${authorization ? 'Without an account there, open' : 'Open'} the link in your invitation, or ask for a new one.
+      If one of your devices is already connected, this command prints a link:
+    </p>
+    <${CommandLine} text="skerry console link" />`;
+}
+
 /** The page without a session. It keeps the URL, so that the requested page appears after signing in. */
 export function SignInPage({ identity }) {
   useEffect(() => {
@@ -24,12 +45,7 @@ export function SignInPage({ identity }) {
   return html`
     <${Frame} title="Sign in to Skerry">
       ${identity.reason && html`<${Notice}>${identity.reason}.${identity.retry && ' Retrying automatically.'}<//>`}
-      ${site.use().shared ? html`
-        <p class="muted">
-          Open the link in your invitation, or ask an administrator for a new one. If one of your devices is already
-          connected, this command prints a link:
-        </p>
-        <${CommandLine} text="skerry console link" />` : html`
+      ${site.use().shared ? html`<${SharedSignIn} />` : html`
         <p class="muted">
           Open the login link that <code>skerry console</code> printed. For a new link, press Enter in its terminal.
         </p>`}

@@ -46,11 +46,13 @@ function createGroup(change) {
     <//>`);
 }
 
-function editGroups({ name, groups }, change) {
+function editGroups({ name, groups, provider }, change) {
   const submit = (form) => change('/api/users/groups', { name, groups: splitNames(form.groups) }, `Updated ${name}`);
   openDialog(html`
     <${FormDialog} title="Groups of ${name}" action="Save" onSubmit=${submit}>
-      <${GroupsField} initial=${groups.join(', ')} />
+      <${GroupsField} initial=${(provider?.manualGroups ?? groups).join(', ')} />
+      ${provider?.mappedGroups.length > 0 && html`
+        <p class="muted">The identity provider also grants: ${provider.mappedGroups.join(', ')}.</p>`}
     <//>`);
 }
 
