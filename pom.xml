@@ -77,7 +77,7 @@
          classes. -->
     <test.flags>${test.jvm} -Daws.disableEc2Metadata=true -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
     <!-- These variables would direct commands started by tests to the developer's own cluster. -->
-    <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_STATE_HOME</surefire.excludedEnvironmentVariables>
+    <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN,SKERRY_WORKLOAD,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_STATE_HOME</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
 
     <!-- Test tiers; see the profile e2e. -->

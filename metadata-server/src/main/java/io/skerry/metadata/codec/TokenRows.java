@@ -18,6 +18,7 @@ import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.WorkloadClaims;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -70,6 +71,13 @@ final class TokenRows {
           case Credential.Link link -> fields(link);
           case Credential.Session session ->
               CredentialRow.newBuilder().setSecret(ByteString.fromHex(session.hash()));
+          case Credential.Workload workload ->
+              CredentialRow.newBuilder()
+                  .setIssuer(workload.claims().issuer())
+                  .setAudience(workload.claims().audience())
+                  .setSubject(workload.claims().subject())
+                  .setJwks(workload.jwks())
+                  .setIssuerCas(workload.issuerCas());
           case Credential.S3Key key ->
               CredentialRow.newBuilder()
                   .setSecret(ByteString.copyFrom(key.secret().bytes()))
@@ -119,6 +127,11 @@ final class TokenRows {
               new Credential.Device(r.getEndpoint(), r.getConsoleUrl(), r.getRegisteredAtMillis());
           case LINK -> link(r);
           case SESSION -> new Credential.Session(HexFormat.of().formatHex(secret));
+          case WORKLOAD ->
+              new Credential.Workload(
+                  new WorkloadClaims(r.getIssuer(), r.getAudience(), r.getSubject()),
+                  r.getJwks(),
+                  r.getIssuerCas());
           case S3_KEY -> new Credential.S3Key(new WrappedKey(r.getKeyVersion(), secret));
         };
     return new Credential(

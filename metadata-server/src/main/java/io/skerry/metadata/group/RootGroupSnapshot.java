@@ -65,6 +65,7 @@ public final class RootGroupSnapshot {
   private final Map<String, User> mirrorIdentities = new TreeMap<>();
   private final List<Token> mirrorTokens;
   private final Map<String, Credential> credentials = new HashMap<>();
+  private final Map<String, List<Credential>> workloadsByUser = new HashMap<>();
   private final List<Credential> gateways;
   private final Optional<IdentityProvider> provider;
   private final Map<String, ProviderAccount> providerAccounts = new HashMap<>();
@@ -158,6 +159,10 @@ public final class RootGroupSnapshot {
           .computeIfAbsent(link.terms().scope().namespace(), _ -> new ArrayList<>())
           .add(link);
     }
+    for (Credential row : all(state, Credential.of(CredentialKind.WORKLOAD))) {
+      credentials.put(row.id(), row);
+      workloadsByUser.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row);
+    }
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
 
@@ -238,6 +243,11 @@ public final class RootGroupSnapshot {
   /// snapshot.
   public Optional<Credential> credential(CredentialKind kind, String id) {
     return Optional.ofNullable(credentials.get(id)).filter(row -> row.kind() == kind);
+  }
+
+  /// Returns the workload bindings of a user.
+  public List<Credential> workloads(String user) {
+    return List.copyOf(workloadsByUser.getOrDefault(user, List.of()));
   }
 
   /// Returns the devices that have the gateway role.

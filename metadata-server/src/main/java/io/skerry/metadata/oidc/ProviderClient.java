@@ -64,7 +64,7 @@ public final class ProviderClient implements AutoCloseable {
       List.of("openid", "profile", "email", "offline_access");
 
   /// Never `none`, nor a MAC, whose key would be the client secret or a public key.
-  private static final Set<JWSAlgorithm> ALGORITHMS =
+  static final Set<JWSAlgorithm> ALGORITHMS =
       Stream.concat(JWSAlgorithm.Family.RSA.stream(), JWSAlgorithm.Family.EC.stream())
           .collect(Collectors.toUnmodifiableSet());
 

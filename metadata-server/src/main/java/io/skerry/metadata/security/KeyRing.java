@@ -6,6 +6,7 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.types.Macs;
+import io.skerry.proto.types.TemporaryKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,13 @@ public final class KeyRing {
   public byte[] tokenSecret(Secret mac, String request) {
     byte[] name = ("skerry-join-token-v1|" + request).getBytes(StandardCharsets.UTF_8);
     return Macs.sign(macSecret(mac), name);
+  }
+
+  /// Derives the secret of a workload's temporary S3 key.
+  public String temporaryS3Secret(Secret mac, String accessKeyId, TemporaryKey key) {
+    String name = "skerry-temporary-s3-key-v1|" + key.sessionToken() + '|' + accessKeyId;
+    byte[] secret = Macs.sign(macSecret(mac), name.getBytes(StandardCharsets.UTF_8));
+    return Base64.getUrlEncoder().encodeToString(secret).substring(0, S3_SECRET_LENGTH);
   }
 
   /// Returns the active master key.

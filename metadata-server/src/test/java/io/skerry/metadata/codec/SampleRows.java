@@ -120,6 +120,7 @@ import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.VersionPolicy;
+import io.skerry.proto.types.WorkloadClaims;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -591,6 +592,14 @@ public final class SampleRows {
               Credential.NEVER,
               CredentialTerms.NONE,
               new Credential.S3Key(new WrappedKey(2, new byte[] {7, 8}))),
+          new Credential(
+              "1123456789abcdef",
+              Role.USER,
+              "alice",
+              1,
+              Credential.NEVER,
+              CredentialTerms.NONE,
+              new Credential.Workload(new WorkloadClaims("https://k", "aud", "sub"), "{}", "pem")),
           new Token(
               new byte[32],
               Role.USER,

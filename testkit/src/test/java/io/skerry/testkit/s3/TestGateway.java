@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.s3.Gateway;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.provision.join.GatewayIdentity;
 import io.skerry.s3.S3Server;
@@ -84,6 +85,11 @@ public final class TestGateway implements AutoCloseable {
 
   public S3Server server() {
     return server;
+  }
+
+  /// Returns the calls that this gateway can make to the metadata servers.
+  Gateway calls() {
+    return skerry.files().extension(Gateway.class);
   }
 
   public URI endpoint() {

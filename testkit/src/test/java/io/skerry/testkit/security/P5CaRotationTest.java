@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
@@ -27,7 +29,9 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.server.OfflineCertificateIssuer;
 import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.provision.NodeFiles;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -43,6 +47,7 @@ import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -200,6 +205,11 @@ class P5CaRotationTest {
     String oldMirror = admin.mirrors().createToken("demo", HOUR);
     String oldAccess = admin.createAccessToken("alice", "", HOUR).text();
     String follower = cluster.awaitLeader(0).equals("m2") ? "m3" : "m2";
+    TestIssuer issuer = new TestIssuer();
+    Path jwt = Files.writeString(directory.resolve("jwt"), issuer.token());
+    String oldAddress =
+        issuer.bind(admin, "alice", TokenScope.FULL).workload().orElseThrow().address();
+    WorkloadLogin workload = WorkloadLogin.login(oldAddress, jwt, TIMEOUT);
     cluster.stop(follower);
     cluster.stop("s1");
     admin.keys().rotateCa(Duration.ZERO);
@@ -214,6 +224,8 @@ class P5CaRotationTest {
     assertEquals(List.of("alice"), admin.keys().ca().pendingUsers());
     forgedRenewalsAreListedAndRevocable(admin);
     String newAccess = admin.createAccessToken("alice", "", HOUR).text();
+    Files.writeString(jwt, issuer.token());
+    assertTrue(workload.renewIfDue().trust().isRotating());
     try (Skerry program =
         Skerry.connect(ClientConfig.ofToken(TokenLogin.login(oldAccess, TIMEOUT)))) {
       program.cluster().whoAmI();
@@ -221,6 +233,12 @@ class P5CaRotationTest {
       assertFails("revoked", program.cluster()::whoAmI);
     }
     TokenLogin.login(newAccess, TIMEOUT);
+    // A running workload has followed the rotation, and a new one needs the new address.
+    Files.writeString(jwt, issuer.token());
+    assertFalse(workload.renewIfDue().trust().isRotating());
+    assertFails("predates a CA rotation", () -> WorkloadLogin.login(oldAddress, jwt, TIMEOUT));
+    var binding = admin.credentials().listAll(CredentialKind.WORKLOAD).getFirst();
+    WorkloadLogin.login(binding.workload().orElseThrow().address(), jwt, TIMEOUT);
     assertFails("predates a CA rotation", () -> JoinClient.join(oldJoin, List.of(), TIMEOUT));
     for (JoinToken token :
         List.of(JoinToken.parse(oldJoin), MirrorToken.parse(oldMirror).joinToken())) {

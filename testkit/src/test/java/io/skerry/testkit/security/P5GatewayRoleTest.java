@@ -69,6 +69,7 @@ class P5GatewayRoleTest {
       GatewayService/AuthenticateKey
       GatewayService/FindBucket
       GatewayService/GetBucketCors
+      GatewayService/IssueTemporaryKey
       GatewayService/ListBuckets
       GatewayService/RegisterGateway
       """;

@@ -15,6 +15,7 @@ import io.skerry.cli.admin.store.StoreCommand;
 import io.skerry.cli.admin.token.TokenCommand;
 import io.skerry.cli.admin.user.GroupCommand;
 import io.skerry.cli.admin.user.UserCommand;
+import io.skerry.cli.admin.workload.WorkloadCommand;
 import io.skerry.cli.bench.BenchCommand;
 import io.skerry.cli.console.ConsoleCommand;
 import io.skerry.cli.dev.DevCommand;
@@ -139,6 +140,7 @@ final class CommandTable {
                   new Entry("sso", SsoCommand::new),
                   new Entry("device", DeviceCommand::new),
                   new Entry("token", TokenCommand::new),
+                  new Entry("workload", WorkloadCommand::new),
                   new Entry("s3", S3Command::new),
                   new Entry("key", KeyCommand::new))),
           new Group(

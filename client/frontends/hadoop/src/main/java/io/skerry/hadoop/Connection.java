@@ -3,7 +3,7 @@ package io.skerry.hadoop;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.Login;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -37,7 +37,7 @@ final class Connection implements AutoCloseable {
 
   private final Skerry skerry;
   private final String user;
-  private final Optional<TokenLogin> login;
+  private final Optional<Login> login;
   private final ThreadPoolExecutor workers;
   private final Map<String, NamespaceStatus> namespaces = new ConcurrentHashMap<>();
   private final Cleanup cleanup;
@@ -97,7 +97,7 @@ final class Connection implements AutoCloseable {
   }
 
   /// Returns the login if the client authenticated with an access token.
-  Optional<TokenLogin> login() {
+  Optional<Login> login() {
     return login;
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.auth.Login;
 import io.skerry.client.auth.TokenLogin;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -21,10 +22,10 @@ final class DelegationTokens {
   private DelegationTokens() {}
 
   /// Issues a token for the connection's user. A connection that itself authenticated with a token
-  /// forwards that token instead.
+  /// forwards that token instead. A workload has none to give: its tasks present their own.
   ///
   /// @param uri the file system URI, used as the service name by which tasks find the token
-  static Token<SkerryTokenIdentifier> issue(
+  static Optional<Token<SkerryTokenIdentifier>> issue(
       Connection connection, URI uri, String renewer, Duration ttl) throws IOException {
     UserGroupInformation principal = UserGroupInformation.getCurrentUser();
     if (principal.getRealUser() != null
@@ -35,12 +36,14 @@ final class DelegationTokens {
           "%s: proxy user %s cannot obtain a token for %s; give the job a token for its own user"
               .formatted(uri, principal.getShortUserName(), connection.user()));
     }
-    Optional<TokenLogin> existingLogin = connection.login();
+    Optional<Login> existingLogin = connection.login();
     if (existingLogin.isPresent()) {
-      TokenLogin login = existingLogin.get();
+      if (!(existingLogin.get() instanceof TokenLogin login)) {
+        return Optional.empty();
+      }
       SkerryTokenIdentifier identifier = identifier(login.user(), renewer, login.expiresAt());
       identifier.markForwarded();
-      return token(identifier, login.text(), uri);
+      return Optional.of(token(identifier, login.text(), uri));
     }
     NewAccessToken created =
         HadoopExceptions.call(
@@ -49,10 +52,9 @@ final class DelegationTokens {
                     .skerry()
                     .cluster()
                     .createAccessToken("", "Hadoop, renewer " + renewer, ttl));
-    return token(
-        identifier(created.status().user(), renewer, created.status().expires().orElseThrow()),
-        created.text(),
-        uri);
+    Instant expiresAt = created.status().expires().orElseThrow();
+    return Optional.of(
+        token(identifier(created.status().user(), renewer, expiresAt), created.text(), uri));
   }
 
   private static SkerryTokenIdentifier identifier(String user, String renewer, Instant expiresAt) {

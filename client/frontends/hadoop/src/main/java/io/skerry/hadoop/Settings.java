@@ -1,5 +1,6 @@
 package io.skerry.hadoop;
 
+import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ContentCache;
@@ -148,9 +149,9 @@ final class Settings {
               ? TokenAccess.config(
                   "delegation token", delegationToken.get(), Optional.empty(), environment)
               : TokenAccess.orProfile(environment, text(IDENTITY), cluster);
-      if (delegationToken.isPresent()) {
+      if (delegationToken.isPresent() && config.login().orElseThrow() instanceof TokenLogin login) {
         // Long-running jobs receive replacement tokens through the same credentials.
-        config.login().orElseThrow().setTokenSource(() -> DelegationTokens.find(user, service));
+        login.setTokenSource(() -> DelegationTokens.find(user, service));
       }
       config = text(SITE).map(config::withSite).orElse(config);
       if (configuration.getBoolean(key(HARD), false)) {

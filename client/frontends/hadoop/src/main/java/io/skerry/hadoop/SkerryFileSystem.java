@@ -116,15 +116,17 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return uri.toString();
   }
 
-  /// Returns a token that lets tasks on any host authenticate as this identity.
+  /// Returns a token that lets tasks on any host authenticate as this identity; null for a
+  /// workload, whose tasks present their own service account tokens.
   @Override
-  public Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
+  public @Nullable Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
     requireOpen();
     return DelegationTokens.issue(
-        cluster().connection(),
-        uri,
-        renewer == null ? "" : renewer,
-        new Settings(uri, getConf()).tokenTtl());
+            cluster().connection(),
+            uri,
+            renewer == null ? "" : renewer,
+            new Settings(uri, getConf()).tokenTtl())
+        .orElse(null);
   }
 
   final ClusterContext cluster() {

@@ -29,6 +29,9 @@ public final class SkerryTokenFetcher implements DtFetcher {
       throws IOException {
     URI uri = URI.create(url.startsWith(PREFIX) ? url : PREFIX + url);
     Token<?> token = FileSystem.get(uri, configuration).getDelegationToken(renewer);
+    if (token == null) {
+      throw new IOException(uri + ": a workload has no delegation token; its tasks use their own");
+    }
     credentials.addToken(token.getService(), token);
     return token;
   }

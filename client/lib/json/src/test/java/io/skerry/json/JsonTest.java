@@ -87,7 +87,8 @@ class JsonTest {
             Optional.of(Instant.EPOCH),
             TokenScope.FULL,
             "",
-            false);
+            false,
+            Optional.empty());
     for (Object secret :
         List.of(
             new NewAccessToken("hunter2", status),

@@ -5,6 +5,7 @@ import io.skerry.client.s3.Gateway;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.s3.api.Buckets;
 import io.skerry.s3.api.Operations;
+import io.skerry.s3.api.WebIdentity;
 import io.skerry.s3.auth.KeyCache;
 import io.skerry.web.ListenAddress;
 import io.skerry.web.Registration;
@@ -49,8 +50,8 @@ public final class S3Server implements AutoCloseable {
 
   private S3Server(Gateway gateway, Options options) throws IOException {
     keys = new KeyCache(gateway);
-    Operations operations =
-        new Operations(keys, new Buckets(gateway, BucketNames::isValid, BucketNames.RULE));
+    Buckets buckets = new Buckets(gateway, BucketNames::isValid, BucketNames.RULE);
+    Operations operations = new Operations(keys, buckets, new WebIdentity(gateway));
     handler = new GracefulHandler(new S3Handler(operations, options.domain(), requests));
     server =
         new WebServer(

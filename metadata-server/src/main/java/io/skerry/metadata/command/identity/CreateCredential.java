@@ -30,6 +30,9 @@ public record CreateCredential(Caller caller, Credential credential) implements 
   /// Links are in memory too, and the root leader checks their targets periodically.
   static final int MAX_LINKS = 500;
 
+  /// Lower still, because a binding may contain a JWK set.
+  static final int MAX_BINDINGS = 200;
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
@@ -64,6 +67,12 @@ public record CreateCredential(Caller caller, Credential credential) implements 
             requireNewLink(state);
             yield credential.number();
           }
+          case Credential.Workload workload -> {
+            Permissions.requireSuperuser(caller);
+            requireBelowLimit(state, MAX_BINDINGS, "workload");
+            requireUnambiguous(state, workload);
+            yield credential.number();
+          }
           case Credential.Device _, Credential.Session _ ->
               throw RejectedException.invalid("This kind of credential needs a join token");
         };
@@ -76,6 +85,21 @@ public record CreateCredential(Caller caller, Credential credential) implements 
       throw RejectedException.alreadyExists("This link exists already");
     }
     requireBelowLimit(state, MAX_LINKS, "share links");
+  }
+
+  /// A token selects its binding, so bindings with equal claims may differ only in their keys.
+  private void requireUnambiguous(Overlay state, Credential.Workload workload)
+      throws RejectedException {
+    for (Credential other : state.scanAll(Credential.of(credential.kind(), credential.name()))) {
+      boolean sameScope = other.terms().scope().parts().equals(credential.terms().scope().parts());
+      if (other.workload().claims().equals(workload.claims())
+          && (!sameScope || other.workload().equals(workload))) {
+        throw new RejectedException(
+            ErrorCode.ALREADY_EXISTS,
+            "Binding %s of %s already accepts these tokens; revoke it, or use another audience"
+                .formatted(other.id(), other.name()));
+      }
+    }
   }
 
   private void requireBelowLimit(Overlay state, int limit, String command)

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.WorkloadClaims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -75,6 +76,12 @@ public record Credential(
   /// @param secret wrapped by the master key, because verifying a signature needs the secret itself
   public record S3Key(WrappedKey secret) implements Detail {}
 
+  /// A workload binding.
+  ///
+  /// @param jwks the issuer's public keys as a JWK set; empty to use its discovery document
+  /// @param issuerCas the CAs of the issuer's TLS certificate as PEM; empty for those of the JVM
+  public record Workload(WorkloadClaims claims, String jwks, String issuerCas) implements Detail {}
+
   /// Returns the ID of an access token or a device.
   ///
   /// @param hash SHA-256 of the access token's or the join token's secret, in hex
@@ -104,6 +111,7 @@ public record Credential(
       case S3Key _ -> CredentialKind.S3_KEY;
       case Link _ -> CredentialKind.LINK;
       case Session _ -> CredentialKind.SESSION;
+      case Workload _ -> CredentialKind.WORKLOAD;
     };
   }
 
@@ -132,6 +140,11 @@ public record Credential(
 
   public Credential withRole(Role changed) {
     return new Credential(id, changed, name, createdAtMillis, expiresAtMillis, terms, detail);
+  }
+
+  /// Returns the detail of a workload binding; must not be called for other kinds.
+  public Workload workload() {
+    return (Workload) detail;
   }
 
   public Credential withDetail(Detail changed) {

@@ -10,6 +10,8 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.oidc.ProviderException;
+import io.skerry.metadata.oidc.WorkloadVerifier;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -31,19 +33,24 @@ import io.skerry.proto.rpc.CredentialServiceGrpc;
 import io.skerry.proto.rpc.FindConsoleReply;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.NewWorkload;
 import io.skerry.proto.rpc.PrepareBucketsReply;
 import io.skerry.proto.rpc.RevokeCredentialReply;
 import io.skerry.proto.rpc.RevokeCredentialRequest;
 import io.skerry.proto.rpc.WireCredentialKind;
+import io.skerry.proto.rpc.WorkloadInfo;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.WorkloadClaims;
 import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.proto.wire.WorkloadMessages;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.WorkloadAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -102,6 +109,7 @@ public final class CredentialHandlers implements BindableService {
           case TOKEN -> createToken(root, caller, user, request);
           case S3_KEY -> createS3Key(root, caller, user, request);
           case LINK -> throw RpcException.invalid("a link is created with CreateLink");
+          case WORKLOAD -> bindWorkload(root, user, request);
           case DEVICE, SESSION ->
               throw RpcException.invalid("this kind of credential is created with a join token");
         };
@@ -149,6 +157,43 @@ public final class CredentialHandlers implements BindableService {
         .setSecret(keys.s3Secret(stored.wrappedSecret()))
         .setInfo(info(stored))
         .setEndpoint(rows.gatewayEndpoint())
+        .build();
+  }
+
+  /// Only for administrators, because this server fetches the issuer's URL.
+  private CreateCredentialReply bindWorkload(
+      GroupReplica root, String user, CreateCredentialRequest request) {
+    Caller caller = resolver.requireAdmin();
+    NewWorkload wanted = request.getWorkload();
+    WorkloadClaims claims = WorkloadMessages.claims(wanted.getClaims());
+    if (claims.audience().isEmpty()) {
+      claims = new WorkloadClaims(claims.issuer(), "skerry:" + servers.cluster(), claims.subject());
+    }
+    var detail = new Credential.Workload(claims, wanted.getJwks(), wanted.getCaCertificates());
+    try {
+      WorkloadVerifier.test(detail);
+    } catch (ProviderException e) {
+      throw RpcException.invalid(e.reason());
+    }
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), Duration.ZERO);
+    HexFormat hex = HexFormat.of();
+    Credential binding = row(hex.toHexDigits(random.nextLong()), user, ttl, request, detail);
+    long number =
+        mutations.submit(root, caller, request.getId(), new CreateCredential(caller, binding)).id();
+    return CreateCredentialReply.newBuilder()
+        .setInfo(info(stored(root, CredentialKind.WORKLOAD, user, hex.toHexDigits(number))))
+        .build();
+  }
+
+  private WorkloadInfo workloadInfo(Credential binding) {
+    RootGroupSnapshot rows = resolver.snapshot();
+    String ca = JoinToken.fingerprint(rows.trust().orElseThrow().newest());
+    var address =
+        new WorkloadAddress(binding.name(), servers.joinAddresses(), servers.cluster(), ca);
+    return WorkloadInfo.newBuilder()
+        .setClaims(WorkloadMessages.message(binding.workload().claims()))
+        .setAddress(address.text())
+        .setS3Endpoint(rows.gatewayEndpoint())
         .build();
   }
 
@@ -211,7 +256,7 @@ public final class CredentialHandlers implements BindableService {
             .filter(row -> row.isValidAt(now) && isVisible(row))
             .toList();
     return ListCredentialsReply.newBuilder()
-        .addAllCredentials(found.stream().limit(PAGE_SIZE).map(CredentialHandlers::info).toList())
+        .addAllCredentials(found.stream().limit(PAGE_SIZE).map(this::info).toList())
         .setMore(found.size() > PAGE_SIZE)
         .build();
   }
@@ -332,9 +377,12 @@ public final class CredentialHandlers implements BindableService {
         "done");
   }
 
-  private static CredentialInfo info(Credential row) {
-    return CredentialInfo.newBuilder()
-        .setKind(WireEnum.CREDENTIAL_KIND.encode(row.kind()))
+  private CredentialInfo info(Credential row) {
+    CredentialInfo.Builder info = CredentialInfo.newBuilder();
+    if (row.kind() == CredentialKind.WORKLOAD) {
+      info.setWorkload(workloadInfo(row));
+    }
+    return info.setKind(WireEnum.CREDENTIAL_KIND.encode(row.kind()))
         .setId(row.id())
         .setUser(row.name())
         .setRole(WireEnum.ROLE.encode(row.role()))

@@ -46,6 +46,7 @@ public final class GatewayHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final S3KeyExchange exchange;
+  private final WorkloadExchange workloads;
   private final SessionCalls sessions;
   private final SignInCalls signIn;
   private final LinkExchange links;
@@ -56,6 +57,7 @@ public final class GatewayHandlers implements BindableService {
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.exchange = new S3KeyExchange(shared, servers);
+    this.workloads = new WorkloadExchange(shared, servers);
     this.sessions = new SessionCalls(shared, servers);
     this.signIn = new SignInCalls(shared, provider);
     this.links = new LinkExchange(shared, servers);
@@ -66,6 +68,7 @@ public final class GatewayHandlers implements BindableService {
     return new ServiceBuilder(GatewayServiceGrpc.getServiceDescriptor())
         .unary(GatewayServiceGrpc.getRegisterGatewayMethod(), this::register)
         .unary(GatewayServiceGrpc.getAuthenticateKeyMethod(), exchange::authenticate)
+        .unary(GatewayServiceGrpc.getIssueTemporaryKeyMethod(), workloads::issueTemporaryKey)
         .unary(GatewayServiceGrpc.getCreateSessionMethod(), sessions::create)
         .unary(GatewayServiceGrpc.getAuthenticateBrowserMethod(), sessions::authenticate)
         .unary(GatewayServiceGrpc.getSignOutMethod(), sessions::signOut)

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
@@ -61,6 +62,7 @@ public final class JoinHandlers implements BindableService {
   private final AdvertisedServers servers;
   private final CredentialIssuer issuer;
   private final TokenExchange exchange;
+  private final WorkloadExchange workloads;
   private final EnrollmentCalls enrollment;
   private final FailureRateLimiter joinFailures = new FailureRateLimiter(FAILURES_PER_SECOND);
 
@@ -77,6 +79,7 @@ public final class JoinHandlers implements BindableService {
     this.servers = servers;
     this.issuer = new CredentialIssuer(shared);
     this.exchange = new TokenExchange(shared, servers);
+    this.workloads = new WorkloadExchange(shared, servers);
   }
 
   @Override
@@ -84,6 +87,7 @@ public final class JoinHandlers implements BindableService {
     return new ServiceBuilder(JoinServiceGrpc.getServiceDescriptor())
         .unary(JoinServiceGrpc.getJoinMethod(), this::join)
         .unary(JoinServiceGrpc.getExchangeMethod(), this::exchange)
+        .unary(JoinServiceGrpc.getExchangeWorkloadMethod(), this::exchangeWorkload)
         .unary(JoinServiceGrpc.getEnrollMethod(), this::enroll)
         .build();
   }
@@ -130,6 +134,12 @@ public final class JoinHandlers implements BindableService {
       }
       throw e;
     }
+  }
+
+  private JoinReply exchangeWorkload(JoinRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    var _ = root(request);
+    return workloads.issueCertificate(request, verifiedKey(request));
   }
 
   private JoinReply admit(JoinRequest request) {

@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.AuthenticateKeyRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TemporaryKey;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class S3KeyExchange {
   private final HandlerDependencies shared;
   private final GatewayCertificateIssuer issuer;
 
+  /// An S3 key and its secret, or a workload binding and the secret of one of its temporary keys.
+  private record Signer(Credential credential, String secret) {}
+
   S3KeyExchange(HandlerDependencies shared, AdvertisedServers servers) {
     this.shared = shared;
     this.issuer = new GatewayCertificateIssuer(shared, servers);
@@ -40,13 +44,16 @@ final class S3KeyExchange {
     long now = shared.mutations().nowMillis();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     resolver.caller();
-    Credential key =
-        rows.credential(CredentialKind.S3_KEY, request.getAccessKeyId())
-            .filter(it -> it.isValidAt(now))
+    Signer signer =
+        (request.getSessionToken().isEmpty()
+                ? stored(rows, request)
+                : temporary(rows, request, now))
+            .filter(it -> it.credential().isValidAt(now))
             .orElseThrow(() -> RpcException.notFound("the S3 key is unknown, revoked or expired"));
+    Credential key = signer.credential();
     S3Proof proof =
         new S3Proof(request.getScope(), request.getStringToSign(), request.getSignature());
-    String secret = secret(rows, key);
+    String secret = signer.secret();
     if (!proof.isSignedWith(secret)) {
       throw new RpcException(
           ErrorCode.TOKEN_REFUSED, "the signature does not match the secret of " + key.id());
@@ -72,6 +79,27 @@ final class S3KeyExchange {
       Audit.record(RequestResolver.identity().principal(), action, "done");
     }
     return reply.build();
+  }
+
+  private Optional<Signer> stored(RootGroupSnapshot rows, AuthenticateKeyRequest request) {
+    return rows.credential(CredentialKind.S3_KEY, request.getAccessKeyId())
+        .map(key -> new Signer(key, secret(rows, key)));
+  }
+
+  private Optional<Signer> temporary(
+      RootGroupSnapshot rows, AuthenticateKeyRequest request, long nowMillis) {
+    TemporaryKey key = TemporaryKey.parse(request.getSessionToken()).orElse(null);
+    if (key == null || !key.isValidAt(nowMillis)) {
+      return Optional.empty();
+    }
+    return rows.macSecrets().stream()
+        .filter(mac -> mac.version() == key.macVersion())
+        .findFirst()
+        .map(mac -> shared.keys().temporaryS3Secret(mac, request.getAccessKeyId(), key))
+        .flatMap(
+            secret ->
+                rows.credential(CredentialKind.WORKLOAD, key.binding())
+                    .map(binding -> new Signer(binding, secret)));
   }
 
   private String secret(RootGroupSnapshot rows, Credential key) {

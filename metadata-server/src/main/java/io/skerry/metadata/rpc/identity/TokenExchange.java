@@ -68,14 +68,22 @@ final class TokenExchange {
                         ErrorCode.TOKEN_REFUSED,
                         "the access token is unknown, revoked or expired; create a new one with:"
                             + " skerry token create access"));
-    Instant issuedAt = Revocations.issueTime(now, holder.user().revokedAtMillis());
-    Instant expiresAt = issuedAt.plus(certificateTtl(holder.token(), now));
+    return issue(holder.token(), holder.user().revokedAtMillis(), key, now);
+  }
+
+  /// Issues a certificate with the user role for a valid access token or workload binding.
+  ///
+  /// @param revokedAtMillis the last revocation of its user
+  /// @param now read before the credential
+  JoinReply issue(Credential credential, long revokedAtMillis, PublicKey key, long now) {
+    Instant issuedAt = Revocations.issueTime(now, revokedAtMillis);
+    Instant expiresAt = issuedAt.plus(certificateTtl(credential, now));
     try {
       CertificateAuthority ca = issuer.loadCa();
-      PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, holder.user().name());
+      PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, credential.name());
       var issue =
           CertificateAuthority.Issuance.shortLived(
-              issuedAt, expiresAt, CredentialIssuer.claim(holder.token()));
+              issuedAt, expiresAt, CredentialIssuer.claim(credential));
       X509Certificate certificate = ca.issue(identity, key, List.of(), issue);
       return JoinReply.newBuilder()
           .setCertificateChain(ca.chain(certificate))
@@ -86,8 +94,8 @@ final class TokenExchange {
           .addAllJoinServers(servers.joinAddresses())
           .setServerTimeMillis(now)
           .setExpiresAtMillis(expiresAt.toEpochMilli())
-          .setTokenId(holder.token().id())
-          .setTokenExpiresAtMillis(holder.token().expiresAtMillis())
+          .setTokenId(credential.id())
+          .setTokenExpiresAtMillis(credential.expiresAtMillis())
           .build();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot sign the certificate", e);

@@ -34,6 +34,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.WorkloadClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -343,6 +344,27 @@ class P5CredentialCommandsTest {
     runOk(new CreateSession(token, hash, 0, "Firefox"));
     return root.get(Credential.key(CredentialKind.SESSION, role, name, Credential.idOf(hash)))
         .orElseThrow();
+  }
+
+  @Test
+  void aTokenNeverSelectsBindingsWithDifferentScopes() {
+    assertRejected(ErrorCode.NOT_PERMITTED, new CreateCredential(ALICE, binding(DIRECTORY, "old")));
+    Credential old = create(ADMIN, binding(DIRECTORY, "old"));
+    for (Credential other : List.of(binding(TokenScope.FULL, "new"), binding(DIRECTORY, "old"))) {
+      assertRejected(ErrorCode.ALREADY_EXISTS, new CreateCredential(ADMIN, other));
+    }
+    Credential rolledOver = create(ADMIN, binding(DIRECTORY, "new"));
+    runOk(revoke(ALICE, "", old));
+    assertTrue(exists(rolledOver));
+    runOk(new RevokeUser(9, ADMIN, "alice"));
+    assertFalse(exists(rolledOver));
+  }
+
+  private Credential binding(TokenScope scope, String jwks) {
+    var detail = new Credential.Workload(new WorkloadClaims("iss", "aud", "sub"), jwks, "");
+    var terms = new CredentialTerms("", scope, "");
+    return new Credential(
+        "ee%014x".formatted(++serial), Role.USER, "alice", 0, Credential.NEVER, terms, detail);
   }
 
   private CreateToken invitation(Role role, String name, TokenScope scope, String creator) {

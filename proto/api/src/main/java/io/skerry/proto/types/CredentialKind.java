@@ -12,7 +12,9 @@ public enum CredentialKind implements Labeled {
   /// certificates.
   SESSION(4, "browser session"),
   /// A secret in a URL, with which anybody reads a file or directory through a shared console.
-  LINK(5, "share link");
+  LINK(5, "share link"),
+  /// Trust in the OIDC tokens of a pod or CI job, which are exchanged for short-lived certificates.
+  WORKLOAD(6, "workload binding");
 
   private final int number;
   private final String noun;

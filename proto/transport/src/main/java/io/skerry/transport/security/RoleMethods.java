@@ -57,7 +57,7 @@ final class RoleMethods {
       Stream.of(
               methods("Call", "Multiplex"),
               methods("Cluster", "WhoAmI ListServers RenewCertificate"),
-              methods("Gateway", "RegisterGateway AuthenticateKey"),
+              methods("Gateway", "RegisterGateway AuthenticateKey IssueTemporaryKey"),
               methods("Gateway", "CreateSession AuthenticateBrowser SignOut"),
               methods("Gateway", "BeginSignIn FinishSignIn"),
               methods("Gateway", "UnlockLink AuthenticateLink"),

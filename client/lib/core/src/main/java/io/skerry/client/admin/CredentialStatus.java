@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param scope restrictions on the user's permissions
 /// @param createdBy ID of the device from which it was created or invited; empty if unknown
 /// @param current whether the caller is authenticated with it
+/// @param workload present for a workload binding
 public record CredentialStatus(
     CredentialKind kind,
     String id,
@@ -26,4 +27,5 @@ public record CredentialStatus(
     Optional<Instant> expires,
     TokenScope scope,
     String createdBy,
-    boolean current) {}
+    boolean current,
+    Optional<WorkloadStatus> workload) {}

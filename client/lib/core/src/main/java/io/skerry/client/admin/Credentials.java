@@ -21,6 +21,16 @@ public interface Credentials {
   NewS3Key createS3Key(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
 
+  /// Lets the holders of an OIDC token act as a user, without a stored secret. Requires the admin
+  /// role, because the metadata servers contact the issuer.
+  ///
+  /// @param user empty for the caller
+  /// @param note a description shown in listings
+  /// @throws SkerryException INVALID_ARGUMENT if the issuer's keys cannot be obtained;
+  ///   ALREADY_EXISTS if the user has a binding with the same claims and another scope
+  CredentialStatus bindWorkload(String user, String note, TokenScope scope, WorkloadTrust trust)
+      throws SkerryException;
+
   /// Creates the namespace of S3 buckets if it is missing, as [#createS3Key] does. A cluster whose
   /// users never ask for S3 does not have it.
   ///

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /// Authenticates with an access token; pass it to `ClientConfig.ofToken`. The token is exchanged
 /// for a certificate that expires within an hour and is renewed at half its lifetime. Thread-safe.
-public final class TokenLogin {
+public final class TokenLogin implements Login {
   private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(10);
 
   /// A rejection is usually permanent, but may be caused by a wrong server clock.
@@ -77,28 +77,28 @@ public final class TokenLogin {
     return certificate.token().user();
   }
 
-  /// Returns the ID of the token's cluster.
+  @Override
   public synchronized String cluster() {
     return certificate.token().joinToken().cluster();
   }
 
-  /// Returns the gRPC addresses of the metadata servers, as host:port.
+  @Override
   public synchronized List<String> servers() {
     return certificate.servers();
   }
 
   /// Returns the token's expiry time.
+  @Override
   public synchronized Instant expiresAt() {
     return certificate.tokenExpiresAt();
   }
 
-  /// Returns the current credentials without renewing them.
+  @Override
   public synchronized MutualTls tls() {
     return certificate.tls();
   }
 
-  /// Returns the credentials, renewing them first if due. If renewal fails, returns the previous
-  /// credentials and retries on a later call.
+  @Override
   public synchronized MutualTls renewIfDue() {
     Optional<AccessToken> replacement = replacementToken().filter(this::mayTry);
     if (replacement.isPresent()) {

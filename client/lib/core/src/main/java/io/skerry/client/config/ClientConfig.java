@@ -1,7 +1,7 @@
 package io.skerry.client.config;
 
 import io.skerry.client.auth.IdentityFiles;
-import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.Login;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.net.HeapBudget;
@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 ///   disables the cache
 /// @param contentCache the on-disk cache of file data; empty disables it
 /// @param leaderHints stores known leaders, so that a new process can avoid a redirect
-/// @param login renews the certificate if the client uses an access token
+/// @param login renews the certificate if the client uses an access token or a workload's token
 /// @param identityFiles files to watch; a new certificate for the same principal is used within
 ///   seconds
 /// @param followerReads whether a metadata server at the client's site serves linearizable reads
@@ -55,7 +55,7 @@ public record ClientConfig(
     long blockCacheBytes,
     Optional<ContentCache> contentCache,
     LeaderHints leaderHints,
-    Optional<TokenLogin> login,
+    Optional<Login> login,
     Optional<IdentityFiles> identityFiles,
     boolean followerReads,
     Optional<Consumer<String>> hardRetries) {
@@ -143,8 +143,9 @@ public record ClientConfig(
         : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
   }
 
-  /// Returns the default configuration for an access token. Certificates are renewed automatically.
-  public static ClientConfig ofToken(TokenLogin login) {
+  /// Returns the default configuration for an access token or a workload's token. Certificates are
+  /// renewed automatically.
+  public static ClientConfig ofToken(Login login) {
     return of(login.cluster(), login.servers(), login.tls())
         .with(it -> it.login = Optional.of(login));
   }
@@ -304,7 +305,7 @@ public record ClientConfig(
     private long blockCacheBytes = blockCacheBytes();
     private Optional<ContentCache> contentCache = contentCache();
     private LeaderHints leaderHints = leaderHints();
-    private Optional<TokenLogin> login = login();
+    private Optional<Login> login = login();
     private Optional<IdentityFiles> identityFiles = identityFiles();
     private boolean followerReads = followerReads();
     private Optional<Consumer<String>> hardRetries = hardRetries();

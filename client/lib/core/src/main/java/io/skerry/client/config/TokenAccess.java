@@ -1,15 +1,23 @@
 package io.skerry.client.config;
 
+import io.skerry.client.auth.Login;
 import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Builds a client configuration from an access token, without a configuration file or certificate
-/// (ADR 0008).
+/// Builds a client configuration from an access token (ADR 0008) or a workload's token, without a
+/// configuration file or certificate.
 public final class TokenAccess {
   /// The environment variable that contains the token.
   public static final String VARIABLE = "SKERRY_TOKEN";
+
+  /// The environment variable that contains the address for [WorkloadLogin].
+  public static final String WORKLOAD_VARIABLE = "SKERRY_WORKLOAD";
+
+  /// The environment variable that names the file with the workload's token.
+  public static final String WORKLOAD_FILE_VARIABLE = "SKERRY_WORKLOAD_TOKEN_FILE";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -22,11 +30,32 @@ public final class TokenAccess {
   /// @return the configuration; empty if no token is set or an identity was selected
   public static Optional<ClientConfig> of(
       ProcessEnvironment environment, Optional<String> identity, Optional<String> cluster) {
-    return identity.isPresent()
-        ? Optional.empty()
-        : environment
-            .variable(VARIABLE)
-            .map(token -> config(VARIABLE, token, cluster, environment));
+    if (identity.isPresent()) {
+      return Optional.empty();
+    }
+    Optional<String> token = environment.variable(VARIABLE);
+    Optional<String> workload = environment.variable(WORKLOAD_VARIABLE);
+    if (token.isPresent() && workload.isPresent()) {
+      throw new ConfigurationException("set only one of " + VARIABLE + " and " + WORKLOAD_VARIABLE);
+    }
+    return token
+        .map(text -> config(VARIABLE, text, cluster, environment))
+        .or(() -> workload.map(it -> config(workloadLogin(it, environment), cluster, environment)));
+  }
+
+  private static Login workloadLogin(String address, ProcessEnvironment environment) {
+    String file =
+        environment
+            .variable(WORKLOAD_FILE_VARIABLE)
+            .orElseThrow(
+                () ->
+                    new ConfigurationException(
+                        WORKLOAD_VARIABLE + " also needs " + WORKLOAD_FILE_VARIABLE));
+    try {
+      return WorkloadLogin.login(address, environment.resolve(file), TIMEOUT);
+    } catch (SkerryException e) {
+      throw new ConfigurationException(WORKLOAD_VARIABLE + ": " + e.getMessage());
+    }
   }
 
   /// Like [#of], but falls back to the cluster's profile, with the given identity or `SKERRY_AS`.
@@ -45,14 +74,18 @@ public final class TokenAccess {
   public static ClientConfig config(
       String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {
-      TokenLogin login = TokenLogin.login(token, TIMEOUT);
-      ClientConfig config = ClientConfig.ofToken(login);
-      return cluster
-          .filter(name -> !name.equals(login.cluster()))
-          .map(name -> config.withServers(new Profiles(environment).resolve(name).servers()))
-          .orElse(config);
+      return config(TokenLogin.login(token, TIMEOUT), cluster, environment);
     } catch (SkerryException e) {
       throw new ConfigurationException(source + ": " + e.getMessage());
     }
+  }
+
+  private static ClientConfig config(
+      Login login, Optional<String> cluster, ProcessEnvironment environment) {
+    ClientConfig config = ClientConfig.ofToken(login);
+    return cluster
+        .filter(name -> !name.equals(login.cluster()))
+        .map(name -> config.withServers(new Profiles(environment).resolve(name).servers()))
+        .orElse(config);
   }
 }

@@ -5,7 +5,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SkerryProvider;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Diagnostics;
-import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.Login;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.internal.admin.AdminCalls;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 /// Creates, owns and closes the components of one client.
 public final class ClusterConnection implements Skerry {
   private final ChannelPool channels;
-  private final Optional<TokenLogin> login;
+  private final Optional<Login> login;
   private final Optional<CaRotationFollower> identity;
   private final Optional<CertificateRenewal> renewal;
   private final Optional<DiskBlockCache> diskCache;
@@ -156,7 +156,7 @@ public final class ClusterConnection implements Skerry {
   }
 
   private static Optional<Supplier<MutualTls>> certificates(
-      Optional<TokenLogin> login, Optional<CaRotationFollower> identity, Optional<Parent> parent) {
+      Optional<Login> login, Optional<CaRotationFollower> identity, Optional<Parent> parent) {
     if (parent.isPresent()) {
       return parent.map(Parent::certificates);
     }
@@ -183,7 +183,7 @@ public final class ClusterConnection implements Skerry {
   @Override
   public Instant credentialsExpireAt() {
     return login
-        .map(TokenLogin::expiresAt)
+        .map(Login::expiresAt)
         .orElseGet(() -> channels.tls().chain().get(0).getNotAfter().toInstant());
   }
 

@@ -3,6 +3,7 @@ package io.skerry.client.internal;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.Skerry;
+import io.skerry.client.auth.Login;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.GatewayCertificates.Certificate;
 import io.skerry.client.internal.namespace.MetadataCalls;
@@ -14,10 +15,15 @@ import io.skerry.proto.rpc.BucketRequest;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.FindBucketReply;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
+import io.skerry.proto.rpc.IssueTemporaryKeyReply;
+import io.skerry.proto.rpc.IssueTemporaryKeyRequest;
 import io.skerry.proto.rpc.ListBucketsReply;
 import io.skerry.proto.rpc.ListBucketsRequest;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.TemporaryKey;
+import io.skerry.proto.wire.WorkloadMessages;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +37,7 @@ final class RemoteGateway implements Gateway {
   private final MetadataCalls calls;
   private final GatewayCertificates issued;
 
-  /// The certificates that are not due for renewal, by access key ID. Every Version 2 request is
+  /// The certificates that are not due for renewal, by credential ID. Every Version 2 request is
   /// authenticated, and signing a certificate takes the leader milliseconds.
   private final Map<String, Certificate> certificates = new ConcurrentHashMap<>();
 
@@ -71,6 +77,25 @@ final class RemoteGateway implements Gateway {
     return verify(proof);
   }
 
+  @Override
+  public IssuedKey issueTemporaryKey(String user, String token, Duration ttl, String sessionName)
+      throws SkerryException {
+    var request =
+        IssueTemporaryKeyRequest.newBuilder()
+            .setUser(user)
+            .setWorkloadToken(token)
+            .setTtlSeconds(Math.toIntExact(ttl.toSeconds()))
+            .setSessionName(sessionName)
+            .build();
+    IssueTemporaryKeyReply reply =
+        calls.queryCluster(GatewayServiceGrpc.getIssueTemporaryKeyMethod(), request);
+    return new IssuedKey(
+        reply.getAccessKeyId(),
+        reply.getSecretAccessKey(),
+        TemporaryKey.parse(reply.getSessionToken()).orElseThrow(),
+        WorkloadMessages.claims(reply.getClaims()));
+  }
+
   private VerifiedLogin verify(Proof proof) throws SkerryException {
     Optional<Certificate> cached = freshCertificate(proof);
     var request =
@@ -78,7 +103,8 @@ final class RemoteGateway implements Gateway {
             .setAccessKeyId(proof.accessKeyId())
             .setScope(proof.scope())
             .setStringToSign(proof.stringToSign())
-            .setSignature(proof.signature());
+            .setSignature(proof.signature())
+            .setSessionToken(proof.temporary().map(TemporaryKey::sessionToken).orElse(""));
     if (cached.isEmpty()) {
       request.setPublicKey(issued.publicKey());
     }
@@ -89,13 +115,13 @@ final class RemoteGateway implements Gateway {
         cached.isPresent() ? cached.get() : issued.parse(reply.getCertificate(), trustId);
     if (cached.isEmpty()) {
       certificates.values().removeIf(issued::isDue);
-      certificates.put(proof.accessKeyId(), certificate);
+      certificates.put(proof.credentialId(), certificate);
     }
     return new VerifiedLogin(proof, reply.getUser(), reply.getSigningKey(), certificate);
   }
 
   private Optional<Certificate> freshCertificate(Proof proof) {
-    return Optional.ofNullable(certificates.get(proof.accessKeyId()))
+    return Optional.ofNullable(certificates.get(proof.credentialId()))
         .filter(it -> !issued.isDue(it));
   }
 

@@ -3,6 +3,10 @@ package io.skerry.client.s3;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.BucketNamespace;
+import io.skerry.proto.types.Secret;
+import io.skerry.proto.types.TemporaryKey;
+import io.skerry.proto.types.WorkloadClaims;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +34,14 @@ public interface Gateway {
   ///   service, or if the signed request cannot have been valid within a day of now
   Login authenticate(Proof proof) throws SkerryException;
 
+  /// Has the root leader exchange the OIDC token of a workload for a temporary key.
+  ///
+  /// @param ttl up to [TemporaryKey#MAX_TTL]
+  /// @param sessionName recorded in the audit log
+  /// @throws SkerryException TOKEN_REFUSED if no binding of the user accepts the token
+  IssuedKey issueTemporaryKey(String user, String token, Duration ttl, String sessionName)
+      throws SkerryException;
+
   /// Creates a client that acts with an authenticated key and caches no metadata. It shares this
   /// client's threads and memory budget, and renews its certificate by itself. Once the key is
   /// revoked, its calls fail with UNAUTHENTICATED. The caller must close it before this client.
@@ -51,7 +63,35 @@ public interface Gateway {
   ///
   /// @param scope for Signature Version 4, `DATE/REGION/s3/aws4_request`; empty for Version 2
   /// @param signature hexadecimal for Version 4, base64 for Version 2
-  record Proof(String accessKeyId, String scope, String stringToSign, String signature) {}
+  /// @param temporary the session token, if the key is temporary
+  record Proof(
+      String accessKeyId,
+      String scope,
+      String stringToSign,
+      String signature,
+      Optional<TemporaryKey> temporary) {
+    /// Creates the proof of a stored key.
+    public Proof(String accessKeyId, String scope, String stringToSign, String signature) {
+      this(accessKeyId, scope, stringToSign, signature, Optional.empty());
+    }
+
+    /// Returns the ID of the S3 key, or of the binding that all its temporary keys share.
+    public String credentialId() {
+      return temporary.map(TemporaryKey::binding).orElse(accessKeyId);
+    }
+  }
+
+  /// A new temporary key.
+  ///
+  /// @param claims those of the binding that accepted the token
+  record IssuedKey(
+      String accessKeyId, String secretAccessKey, TemporaryKey session, WorkloadClaims claims)
+      implements Secret {
+    @Override
+    public String toString() {
+      return "IssuedKey[" + accessKeyId + ']';
+    }
+  }
 
   /// A verified key. Immutable.
   interface Login {

@@ -40,7 +40,7 @@ final class FormUpload {
   }
 
   Signature signature() throws S3Exception {
-    return Signature.ofForm(form.fields());
+    return Signature.ofForm(form.fields(), Instant.now());
   }
 
   /// Checks the policy, whose signature has been verified, and stores the file.

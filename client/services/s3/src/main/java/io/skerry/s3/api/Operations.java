@@ -18,10 +18,12 @@ import java.time.Instant;
 public final class Operations {
   private final KeyCache keys;
   private final Buckets buckets;
+  private final WebIdentity webIdentity;
   private final CrossOriginAccess crossOrigin;
   private final Documents documents = new Documents();
 
-  public Operations(KeyCache keys, Buckets buckets) {
+  public Operations(KeyCache keys, Buckets buckets, WebIdentity webIdentity) {
+    this.webIdentity = webIdentity;
     this.keys = keys;
     this.buckets = buckets;
     crossOrigin = new CrossOriginAccess(buckets);
@@ -31,6 +33,10 @@ public final class Operations {
   public void run(Operation operation, S3Request request, Exchange exchange) throws IOException {
     if (operation == Operation.PREFLIGHT) {
       crossOrigin.preflight(request, exchange);
+      return;
+    }
+    if (operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY) {
+      webIdentity.assumeRole(request, exchange);
       return;
     }
     crossOrigin.addHeaders(request, exchange);
@@ -105,7 +111,8 @@ public final class Operations {
       case ABORT_MULTIPART_UPLOAD -> MultipartUploads.abort(call);
       case COMPLETE_MULTIPART_UPLOAD ->
           new Completion(call, documents.read(call, Completion.ROOT)).run();
-      case PREFLIGHT, POST_OBJECT -> throw new IllegalArgumentException(operation.label());
+      case PREFLIGHT, POST_OBJECT, ASSUME_ROLE_WITH_WEB_IDENTITY ->
+          throw new IllegalArgumentException(operation.label());
     }
   }
 }

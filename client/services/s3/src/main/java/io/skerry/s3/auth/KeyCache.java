@@ -9,6 +9,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.s3.Gateway.Login;
 import io.skerry.client.s3.Gateway.Proof;
+import io.skerry.proto.types.TemporaryKey;
 import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
@@ -18,7 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Verifies signatures, and keeps a client for each access key in use. Thread-safe.
+/// Verifies signatures, and keeps a client for each S3 key or workload binding in use. Thread-safe.
 ///
 /// The root leader verifies a key's first request and returns a signing key, with which the gateway
 /// verifies the following ones. Caching does not delay revocation, because the metadata servers
@@ -48,7 +49,8 @@ public final class KeyCache implements AutoCloseable {
   /// @param newest the login whose proof renews the client's certificate
   private record KeyClient(AtomicReference<Login> newest, Skerry skerry) {}
 
-  private record Scope(String accessKeyId, String scope) {}
+  private record Scope(
+      String credentialId, String accessKeyId, Optional<TemporaryKey> temporary, String scope) {}
 
   public KeyCache(Gateway gateway) {
     this.gateway = gateway;
@@ -59,17 +61,18 @@ public final class KeyCache implements AutoCloseable {
   /// @throws S3Exception InvalidAccessKeyId or SignatureDoesNotMatch
   public Caller authenticate(Signature signature) throws IOException {
     Proof proof = signature.proof();
-    Scope scope = new Scope(proof.accessKeyId(), proof.scope());
+    Scope scope =
+        new Scope(proof.credentialId(), proof.accessKeyId(), proof.temporary(), proof.scope());
     Login cached = logins.getIfPresent(scope);
     if (cached != null && !cached.isStale()) {
       signature.verify(cached.signingKey());
-      return new Caller(signature, cached, retain(proof.accessKeyId(), cached));
+      return new Caller(signature, cached, retain(proof.credentialId(), cached));
     }
     Login login = loginLimit.run(() -> logIn(proof));
     if (!proof.scope().isEmpty()) {
       logins.put(scope, login);
     }
-    ClientCache<KeyClient>.Entry entry = retain(proof.accessKeyId(), login);
+    ClientCache<KeyClient>.Entry entry = retain(proof.credentialId(), login);
     entry.client().newest().set(login);
     return new Caller(signature, login, entry);
   }
@@ -95,9 +98,9 @@ public final class KeyCache implements AutoCloseable {
         "The access key is unknown, revoked or expired, or its owner must sign in again.");
   }
 
-  private ClientCache<KeyClient>.Entry retain(String accessKeyId, Login login) {
+  private ClientCache<KeyClient>.Entry retain(String credentialId, Login login) {
     return clients.get(
-        accessKeyId,
+        credentialId,
         () -> {
           var newest = new AtomicReference<>(login);
           return new KeyClient(newest, gateway.connect(newest::get));
@@ -145,8 +148,8 @@ public final class KeyCache implements AutoCloseable {
 
     /// Drops the key from the cache, after the cluster has refused it.
     public void forget() {
-      String accessKeyId = signature.proof().accessKeyId();
-      logins.asMap().keySet().removeIf(it -> it.accessKeyId.equals(accessKeyId));
+      String credentialId = signature.proof().credentialId();
+      logins.asMap().keySet().removeIf(it -> it.credentialId.equals(credentialId));
       entry.evict();
     }
 

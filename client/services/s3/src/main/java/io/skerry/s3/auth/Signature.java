@@ -1,21 +1,29 @@
 package io.skerry.s3.auth;
 
 import io.skerry.client.s3.Gateway.Proof;
+import io.skerry.proto.types.TemporaryKey;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.S3Request;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /// The signature of a request: well-formed and not expired, but not yet verified.
 ///
 /// @param timestamp for Version 4, the signing time as `20130524T000000Z`; otherwise empty
 public record Signature(Proof proof, String timestamp) {
+  private static final String SESSION_TOKEN = "x-amz-security-token";
+
   /// Reads the signature from the `Authorization` header or the URL.
   ///
   /// @throws S3Exception if it is missing, malformed or expired, or does not cover every `x-amz-`
   ///   header
   public static Signature of(S3Request request, Instant now) throws S3Exception {
+    return find(request, now).withSessionToken(request.header(SESSION_TOKEN), now);
+  }
+
+  private static Signature find(S3Request request, Instant now) throws S3Exception {
     boolean header = request.sentHeaders().containsKey("authorization");
     boolean urlV4 = request.query().containsKey("X-Amz-Algorithm");
     boolean urlV2 = request.query().containsKey("AWSAccessKeyId");
@@ -37,7 +45,11 @@ public record Signature(Proof proof, String timestamp) {
   /// Reads the signature of a POST form, which covers its policy.
   ///
   /// @param fields by lowercase name
-  public static Signature ofForm(Map<String, String> fields) throws S3Exception {
+  public static Signature ofForm(Map<String, String> fields, Instant now) throws S3Exception {
+    return findInForm(fields).withSessionToken(fields.getOrDefault(SESSION_TOKEN, ""), now);
+  }
+
+  private static Signature findInForm(Map<String, String> fields) throws S3Exception {
     if (fields.containsKey("x-amz-algorithm")) {
       SignatureV4.requireAlgorithm(field(fields, "x-amz-algorithm"));
       String timestamp = field(fields, "x-amz-date");
@@ -57,6 +69,23 @@ public record Signature(Proof proof, String timestamp) {
             field(fields, "policy"),
             field(fields, "signature")),
         "");
+  }
+
+  private Signature withSessionToken(String token, Instant now) throws S3Exception {
+    if (token.isEmpty()) {
+      return this;
+    }
+    Optional<TemporaryKey> key = TemporaryKey.parse(token);
+    if (key.isEmpty()) {
+      throw S3Error.INVALID_TOKEN.because(
+          "The session token is not Skerry's. With a stored key, unset AWS_SESSION_TOKEN.");
+    }
+    if (!key.get().isValidAt(now.toEpochMilli())) {
+      throw S3Error.EXPIRED_TOKEN.because("The provided token has expired.");
+    }
+    return new Signature(
+        new Proof(proof.accessKeyId(), proof.scope(), proof.stringToSign(), proof.signature(), key),
+        timestamp);
   }
 
   private static String field(Map<String, String> fields, String name) throws S3Exception {

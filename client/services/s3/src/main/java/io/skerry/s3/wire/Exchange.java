@@ -37,6 +37,7 @@ public final class Exchange {
   private final String id = HEX.toHexDigits(ThreadLocalRandom.current().nextLong());
   private final InputStream body;
   private boolean keptAlive;
+  private boolean sts;
   private long receivedBytes;
   private long sentBytes;
 
@@ -124,6 +125,11 @@ public final class Exchange {
     write(true, ByteBuffer.wrap(bytes));
   }
 
+  /// Selects the format of the Security Token Service for errors.
+  public void useStsErrors() {
+    sts = true;
+  }
+
   /// Sends an error.
   ///
   /// @throws S3Exception the same error, if a part of another response has already been sent
@@ -131,7 +137,7 @@ public final class Exchange {
     if (response.isCommitted() && !keptAlive) {
       throw error;
     }
-    send(error.error().status(), error.toXml(id));
+    send(error.error().status(), sts ? error.toStsXml(id) : error.toXml(id));
     if (receivedBytes > 0 || !request.getHeaders().contains(HttpHeader.EXPECT)) {
       discardBody();
     }

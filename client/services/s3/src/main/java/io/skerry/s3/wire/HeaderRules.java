@@ -40,6 +40,7 @@ public final class HeaderRules {
           "object-attributes",
           "part-number-marker",
           "sdk-checksum-algorithm",
+          "security-token",
           "signature",
           "signedheaders",
           "source-expected-bucket-owner",
@@ -64,7 +65,6 @@ public final class HeaderRules {
           "acl", "private",
           "bucket-object-lock-enabled", "false",
           "object-ownership", "ObjectWriter",
-          "security-token", "",
           "server-side-encryption", "AES256",
           "storage-class", "STANDARD");
 
@@ -108,9 +108,6 @@ public final class HeaderRules {
     }
     if (!value.isEmpty() && !value.equalsIgnoreCase(fixed)) {
       throw switch (suffix) {
-        case "security-token" ->
-            S3Error.INVALID_TOKEN.because(
-                "Skerry's keys have no session token; unset AWS_SESSION_TOKEN.");
         case "storage-class" ->
             S3Error.INVALID_STORAGE_CLASS.because("The only storage class is STANDARD.");
         default ->

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 /// The supported operations and the requests that select them. The first match applies.
 public enum Operation {
+  ASSUME_ROLE_WITH_WEB_IDENTITY("POST", Level.SERVICE, "", ""),
   LIST_BUCKETS("GET", Level.SERVICE, "", "max-buckets continuation-token prefix"),
   PREFLIGHT("OPTIONS", Level.BUCKET, "", ""),
   GET_BUCKET_ACL("GET", Level.BUCKET, "acl", ""),
@@ -102,6 +103,10 @@ public enum Operation {
   public static Operation of(S3Request request) throws S3Exception {
     if (request.method().equals("OPTIONS") && !request.bucket().isEmpty()) {
       return PREFLIGHT; // it has the URL of the request that will follow
+    }
+    if (ASSUME_ROLE_WITH_WEB_IDENTITY.matches(request)
+        || (LIST_BUCKETS.matches(request) && request.query().containsKey("Action"))) {
+      return ASSUME_ROLE_WITH_WEB_IDENTITY; // its parameters may also be in the body
     }
     for (Operation operation : ALL) {
       if (operation.matches(request)) {

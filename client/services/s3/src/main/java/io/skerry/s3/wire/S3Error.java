@@ -1,7 +1,7 @@
 package io.skerry.s3.wire;
 
 /// The error codes of the gateway, with their HTTP status. All but `InsufficientStorage`,
-/// `KeyConflict` and `QuotaExceeded` are defined by Amazon S3.
+/// `KeyConflict` and `QuotaExceeded` are defined by Amazon S3 or STS.
 public enum S3Error {
   ACCESS_DENIED(403, "AccessDenied"),
   ACCESS_FORBIDDEN(403, "AccessForbidden"),
@@ -13,13 +13,16 @@ public enum S3Error {
   BUCKET_NOT_EMPTY(409, "BucketNotEmpty"),
   ENTITY_TOO_LARGE(400, "EntityTooLarge"),
   ENTITY_TOO_SMALL(400, "EntityTooSmall"),
+  EXPIRED_TOKEN(400, "ExpiredToken"),
   INCOMPLETE_BODY(400, "IncompleteBody"),
   INSUFFICIENT_STORAGE(507, "InsufficientStorage"),
   INTERNAL_ERROR(500, "InternalError"),
   INVALID_ACCESS_KEY_ID(403, "InvalidAccessKeyId"),
+  INVALID_ACTION(400, "InvalidAction"),
   INVALID_ARGUMENT(400, "InvalidArgument"),
   INVALID_BUCKET_NAME(400, "InvalidBucketName"),
   INVALID_DIGEST(400, "InvalidDigest"),
+  INVALID_IDENTITY_TOKEN(400, "InvalidIdentityToken"),
   INVALID_PART(400, "InvalidPart"),
   INVALID_PART_ORDER(400, "InvalidPartOrder"),
   INVALID_POLICY_DOCUMENT(400, "InvalidPolicyDocument"),
@@ -52,6 +55,7 @@ public enum S3Error {
   SERVICE_UNAVAILABLE(503, "ServiceUnavailable"),
   SIGNATURE_DOES_NOT_MATCH(403, "SignatureDoesNotMatch"),
   SLOW_DOWN(503, "SlowDown"),
+  VALIDATION_ERROR(400, "ValidationError"),
   X_AMZ_CONTENT_SHA256_MISMATCH(400, "XAmzContentSHA256Mismatch");
 
   private final int status;

@@ -31,6 +31,17 @@ public final class S3Exception extends IOException {
         .add("RequestId", requestId);
   }
 
+  /// Like [#toXml], for clients of the Security Token Service.
+  XmlWriter toStsXml(String requestId) {
+    return XmlWriter.stsDocument("ErrorResponse")
+        .start("Error")
+        .add("Type", error.status() < 500 ? "Sender" : "Receiver")
+        .add("Code", error.code())
+        .add("Message", reason)
+        .end()
+        .add("RequestId", requestId);
+  }
+
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

@@ -18,6 +18,11 @@ public final class XmlWriter {
     return new XmlWriter().start(root, "xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"");
   }
 
+  /// Starts a document in the namespace of the Security Token Service.
+  public static XmlWriter stsDocument(String root) {
+    return new XmlWriter().start(root, "xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\"");
+  }
+
   static XmlWriter withoutNamespace(String root) {
     return new XmlWriter().start(root);
   }

@@ -35,6 +35,8 @@ final class RoutingTest {
   @ParameterizedTest
   @CsvSource({
     "GET /, ListBuckets",
+    "POST /, AssumeRoleWithWebIdentity",
+    "GET /?Action=AssumeRoleWithWebIdentity, AssumeRoleWithWebIdentity",
     "GET /b?list-type=2&prefix=a&x-id=List, ListObjectsV2",
     "GET /b/?uploads, ListMultipartUploads",
     "GET /b/k?response-expires=1&partNumber=1, GetObject",
@@ -77,8 +79,7 @@ final class RoutingTest {
     "PUT, content-range, bytes 1-2/3, NOT_IMPLEMENTED",
     "PUT, if-unmodified-since, a, NOT_IMPLEMENTED",
     "DELETE, if-none-match, a, NOT_IMPLEMENTED",
-    "PUT, x-amz-storage-class, GLACIER, INVALID_STORAGE_CLASS",
-    "GET, x-amz-security-token, a, INVALID_TOKEN"
+    "PUT, x-amz-storage-class, GLACIER, INVALID_STORAGE_CLASS"
   })
   void refusesUnsupportedHeaders(String method, String name, String value, S3Error error)
       throws IOException {

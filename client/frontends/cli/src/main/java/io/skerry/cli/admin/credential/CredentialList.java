@@ -59,13 +59,14 @@ public abstract class CredentialList extends Subcommand {
       return;
     }
     boolean devices = kind == CredentialKind.DEVICE;
-    Table table = new Table("ID", "USER", "CREATED", devices ? "ROLE" : "EXPIRES", "SCOPE", "NOTE");
+    String detail = devices ? "ROLE" : kind == CredentialKind.WORKLOAD ? "SUBJECT" : "EXPIRES";
+    Table table = new Table("ID", "USER", "CREATED", detail, "SCOPE", "NOTE");
     for (CredentialStatus it : credentials) {
       table.row(
           it.id(),
           it.user(),
           it.created(),
-          devices ? it.role() : expiry(it),
+          devices ? it.role() : it.workload().map(w -> w.claims().subject()).orElse(expiry(it)),
           it.scope().describe(),
           (it.note() + remark(it)).strip());
     }

@@ -15,6 +15,7 @@ import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.json.Json;
+import io.skerry.proto.types.CredentialKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +96,12 @@ public final class KeyRotate extends Subcommand {
     cluster.keys().rotateCa(period);
     new Connections(context()).local(List.of()).ifPresent(it -> moveIdentities(it.profile()));
     new CaReport(cluster.keys().ca()).print(terminal(), json);
+    if (!cluster.credentials().listAll(CredentialKind.WORKLOAD).isEmpty()) {
+      terminal()
+          .error(
+              "warning: SKERRY_WORKLOAD names the previous CA; before the overlap ends, give each"
+                  + " workload the new value from: skerry workload show ID");
+    }
   }
 
   /// Connects once as each identity of a local cluster, because `skerry join` cannot replace them.

@@ -11,6 +11,7 @@ import io.skerry.syncdaemon.jobs.ClusterSelection;
 import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,9 +74,11 @@ final class SyncAdd extends JobSubcommand {
 
   private ClusterSelection selection(RemotePath path) {
     GlobalOptions globals = context().globals();
-    if (globals.as().isEmpty() && context().variable(TokenAccess.VARIABLE).isPresent()) {
-      throw CommandException.of(
-          "a job does not store SKERRY_TOKEN; use --as with an identity from skerry join");
+    for (String variable : List.of(TokenAccess.VARIABLE, TokenAccess.WORKLOAD_VARIABLE)) {
+      if (globals.as().isEmpty() && context().variable(variable).isPresent()) {
+        throw CommandException.of(
+            "a job does not store " + variable + "; use --as with an identity from skerry join");
+      }
     }
     return ClusterSelection.of(
         context().processEnvironment(),

@@ -5,6 +5,8 @@ import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.admin.WorkloadStatus;
+import io.skerry.client.admin.WorkloadTrust;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.CreateCredentialReply;
@@ -15,14 +17,17 @@ import io.skerry.proto.rpc.FindConsoleReply;
 import io.skerry.proto.rpc.FindConsoleRequest;
 import io.skerry.proto.rpc.ListCredentialsReply;
 import io.skerry.proto.rpc.ListCredentialsRequest;
+import io.skerry.proto.rpc.NewWorkload;
 import io.skerry.proto.rpc.PrepareBucketsRequest;
 import io.skerry.proto.rpc.RevokeCredentialReply;
 import io.skerry.proto.rpc.RevokeCredentialRequest;
+import io.skerry.proto.rpc.WorkloadInfo;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.proto.wire.WorkloadMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +57,26 @@ final class CredentialCalls implements Credentials {
       throws SkerryException {
     CreateCredentialReply reply = create(CredentialKind.TOKEN, user, note, ttl, scope);
     return new NewAccessToken(reply.getSecret(), status(reply.getInfo()));
+  }
+
+  @Override
+  public CredentialStatus bindWorkload(
+      String user, String note, TokenScope scope, WorkloadTrust trust) throws SkerryException {
+    var request =
+        CreateCredentialRequest.newBuilder()
+            .setKind(WireEnum.CREDENTIAL_KIND.encode(CredentialKind.WORKLOAD))
+            .setUser(user)
+            .setNote(note)
+            .setScope(ScopeMessages.message(scope))
+            .setWorkload(
+                NewWorkload.newBuilder()
+                    .setClaims(WorkloadMessages.message(trust.claims()))
+                    .setJwks(trust.jwks())
+                    .setCaCertificates(trust.caCertificates()));
+    CreateCredentialReply reply =
+        calls.administer(
+            CredentialServiceGrpc.getCreateCredentialMethod(), id -> request.setId(id).build());
+    return status(reply.getInfo());
   }
 
   @Override
@@ -141,6 +166,14 @@ final class CredentialCalls implements Credentials {
         Optional.of(info.getExpiresAtMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
         ScopeMessages.scope(info.getScope()),
         info.getCreatedBy(),
-        info.getCurrent());
+        info.getCurrent(),
+        info.hasWorkload() ? Optional.of(workload(info.getWorkload())) : Optional.empty());
+  }
+
+  private static WorkloadStatus workload(WorkloadInfo info) {
+    return new WorkloadStatus(
+        WorkloadMessages.claims(info.getClaims()),
+        info.getAddress(),
+        Optional.of(info.getS3Endpoint()).filter(it -> !it.isEmpty()));
   }
 }

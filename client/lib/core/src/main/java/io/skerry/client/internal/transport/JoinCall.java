@@ -24,10 +24,12 @@ import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
 import io.skerry.transport.security.TrustBundle;
+import io.skerry.transport.security.WorkloadAddress;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.MessageDigest;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -73,6 +75,20 @@ public final class JoinCall {
     this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
     this.key = key;
     this.request = request().setUser(token.user()).build();
+  }
+
+  /// Creates a call that exchanges the OIDC token of a workload.
+  public JoinCall(WorkloadAddress address, String workloadToken, KeyPair key, long timeoutMillis)
+      throws GeneralSecurityException {
+    byte[] hash =
+        MessageDigest.getInstance("SHA-256").digest(workloadToken.getBytes(StandardCharsets.UTF_8));
+    String secret = Base64.getUrlEncoder().encodeToString(hash);
+    this.token =
+        new JoinToken(address.cluster(), address.caFingerprint(), address.servers(), secret);
+    this.method = JoinServiceGrpc.getExchangeWorkloadMethod();
+    this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
+    this.key = key;
+    this.request = request().setUser(address.user()).setWorkloadToken(workloadToken).build();
   }
 
   private JoinRequest.Builder request() throws GeneralSecurityException {
