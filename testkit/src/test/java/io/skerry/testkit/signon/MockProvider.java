@@ -30,6 +30,7 @@ import java.text.ParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -156,6 +157,11 @@ public final class MockProvider implements AutoCloseable {
     URLUtils.parseParameters(request.send().getLocation().getRawQuery())
         .forEach((name, values) -> parameters.put(name, values.getFirst()));
     return parameters;
+  }
+
+  /// Like [#logIn], but returns only the code.
+  public String code(String url, String subject) throws IOException {
+    return Objects.requireNonNull(logIn(url, subject).get("code"));
   }
 
   private OAuth2HttpResponse handle(OAuth2HttpRequest request) {

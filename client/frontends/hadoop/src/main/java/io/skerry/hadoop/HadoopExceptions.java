@@ -67,6 +67,7 @@ final class HadoopExceptions {
               NOT_PERMITTED,
               READ_ONLY,
               UNAUTHENTICATED,
+              SUSPENDED,
               ROLE_REFUSED,
               NODE_REMOVED,
               TOKEN_REFUSED,

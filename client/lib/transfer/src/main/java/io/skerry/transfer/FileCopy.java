@@ -35,6 +35,7 @@ final class FileCopy extends EntryCopy {
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.SESSION_LOST,
           ErrorCode.OUTCOME_UNKNOWN,
+          ErrorCode.SUSPENDED,
           ErrorCode.UNAUTHENTICATED);
 
   /// Whether the file's other names are waiting for this copy.

@@ -24,6 +24,7 @@ final class TransferContext {
           ErrorCode.NO_SPACE,
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.UNAUTHENTICATED,
+          ErrorCode.SUSPENDED,
           ErrorCode.WRONG_CLUSTER);
 
   final Store from;

@@ -97,7 +97,7 @@ final class RevocationCheck {
   static Optional<RpcException> suspension(RootGroupSnapshot rows, PeerCertificate certificate) {
     PeerIdentity identity = certificate.identity().orElseThrow();
     return rows.suspension(identity.role(), identity.name(), System.currentTimeMillis())
-        .map(reason -> new RpcException(ErrorCode.UNAUTHENTICATED, reason));
+        .map(reason -> RpcException.beforeDeduplication(ErrorCode.SUSPENDED, reason));
   }
 
   static RpcException unknownDevice(PeerIdentity identity) {

@@ -64,7 +64,7 @@ final class S3KeyExchange {
     }
     Optional<String> suspension = rows.suspension(Role.USER, key.name(), now);
     if (suspension.isPresent()) {
-      throw RpcException.notFound(suspension.get());
+      throw new RpcException(ErrorCode.SUSPENDED, suspension.get());
     }
     AuthenticateKeyReply.Builder reply =
         AuthenticateKeyReply.newBuilder()

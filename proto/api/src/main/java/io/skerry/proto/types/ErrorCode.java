@@ -97,6 +97,9 @@ public enum ErrorCode {
   /// A storage node cannot obtain a chunk from an external store or another site. The node itself
   /// is healthy.
   ORIGIN_UNAVAILABLE(65, "EIO", Status.Code.UNAVAILABLE, false, "Origin unavailable"),
+  /// The identity provider does not confirm the caller's account or role at present. The same
+  /// certificate works again once it does, usually after the user signs in.
+  SUSPENDED(66, "EACCES", Status.Code.UNAUTHENTICATED, false, "Account suspended"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

@@ -18,6 +18,7 @@ public final class PeriodicCommitter {
   static final Set<ErrorCode> TRANSIENT_ERRORS =
       Set.of(
           ErrorCode.UNAVAILABLE,
+          ErrorCode.SUSPENDED,
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.NOT_ALLOCATED,
           ErrorCode.STALE_EPOCH,
@@ -72,7 +73,9 @@ public final class PeriodicCommitter {
       var _ = access.files().space(access.path()); // never served from the cache
       return true;
     } catch (SkerryException e) {
-      return e.errorCode() != ErrorCode.UNAVAILABLE && e.errorCode() != ErrorCode.UNAUTHENTICATED;
+      return e.errorCode() != ErrorCode.UNAVAILABLE
+          && e.errorCode() != ErrorCode.UNAUTHENTICATED
+          && e.errorCode() != ErrorCode.SUSPENDED;
     }
   }
 

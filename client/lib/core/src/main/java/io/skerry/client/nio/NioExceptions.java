@@ -40,7 +40,7 @@ final class NioExceptions {
       case ALREADY_EXISTS -> new FileAlreadyExistsException(file, other, null);
       case DIRECTORY_NOT_EMPTY -> new DirectoryNotEmptyException(file);
       case PERMISSION_DENIED -> new AccessDeniedException(file, other, null);
-      case UNAUTHENTICATED, ROLE_REFUSED, CAPABILITY_REFUSED ->
+      case UNAUTHENTICATED, SUSPENDED, ROLE_REFUSED, CAPABILITY_REFUSED ->
           new AccessDeniedException(file, other, reason);
       default -> new FileSystemException(file, other, reason);
     };

@@ -62,7 +62,7 @@ public final class ApiException extends RuntimeException {
   }
 
   boolean isUnauthenticated() {
-    return code.equals(ErrorCode.UNAUTHENTICATED.name());
+    return code.equals(ErrorCode.UNAUTHENTICATED.name()) || code.equals(ErrorCode.SUSPENDED.name());
   }
 
   int status() {

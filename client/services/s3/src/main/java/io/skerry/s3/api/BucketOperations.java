@@ -69,6 +69,7 @@ final class BucketOperations {
       // Any user can create a link that fails, but an outage must not look like a missing bucket.
       if (e.errorCode().retryable()
           || e.errorCode() == ErrorCode.UNAVAILABLE
+          || e.errorCode() == ErrorCode.SUSPENDED
           || e.errorCode() == ErrorCode.UNAUTHENTICATED) {
         throw e;
       }

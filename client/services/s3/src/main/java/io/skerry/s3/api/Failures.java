@@ -21,7 +21,7 @@ public final class Failures {
     return switch (e.errorCode()) {
       case STALE, CROSS_NAMESPACE -> noSuchBucket();
       case NOT_FOUND -> noSuchKey("");
-      case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, FENCED, ROLE_REFUSED ->
+      case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, FENCED, ROLE_REFUSED, SUSPENDED ->
           S3Error.ACCESS_DENIED.because(reason);
       case UNAUTHENTICATED -> KeyCache.unknownKey();
       case VERSION_CONFLICT -> preconditionFailed();

@@ -83,6 +83,7 @@ public final class KeyCache implements AutoCloseable {
     } catch (SkerryException e) {
       throw switch (e.errorCode()) {
         case NOT_FOUND -> unknownKey();
+        case SUSPENDED -> S3Error.ACCESS_DENIED.because(e.reason());
         case TOKEN_REFUSED -> Signature.mismatch();
         case UNAUTHENTICATED, ROLE_REFUSED ->
             S3Error.SERVICE_UNAVAILABLE.because(
@@ -94,8 +95,7 @@ public final class KeyCache implements AutoCloseable {
 
   /// Returns the error for a key that the cluster does not accept.
   public static S3Exception unknownKey() {
-    return S3Error.INVALID_ACCESS_KEY_ID.because(
-        "The access key is unknown, revoked or expired, or its owner must sign in again.");
+    return S3Error.INVALID_ACCESS_KEY_ID.because("The access key is unknown, revoked or expired.");
   }
 
   private ClientCache<KeyClient>.Entry retain(String credentialId, Login login) {

@@ -19,7 +19,14 @@ public final class ClusterErrors {
   /// Translates a failure that concerns the whole tree. The message keeps the cluster path.
   public static IOException ofRoot(SkerryException e) {
     return switch (e.errorCode()) {
-      case UNAVAILABLE, OUTCOME_UNKNOWN, SESSION_LOST, NOT_ALLOCATED, NOT_LEADER, RETRY, BUSY ->
+      case UNAVAILABLE,
+          OUTCOME_UNKNOWN,
+          SESSION_LOST,
+          NOT_ALLOCATED,
+          NOT_LEADER,
+          RETRY,
+          BUSY,
+          SUSPENDED ->
           new OfflineException(String.valueOf(e.getMessage()), e);
       default -> e;
     };
