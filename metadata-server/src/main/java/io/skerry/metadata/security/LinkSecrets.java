@@ -15,8 +15,8 @@ import javax.crypto.spec.PBEKeySpec;
 /// The URL holds the *secret*. A password is stretched to a *pass*, which a visitor presents from
 /// then on. Only SHA-256 hashes of both are stored.
 public final class LinkSecrets {
-  /// OWASP's recommendation for PBKDF2-HMAC-SHA256.
-  private static final int ITERATIONS = 600_000;
+  /// Fewer than for a login, because an offline attack needs the link's secret as well as its row.
+  private static final int ITERATIONS = 100_000;
 
   private static final int BYTES = 24;
 
@@ -29,7 +29,7 @@ public final class LinkSecrets {
     return encode(Arrays.copyOf(digest, BYTES));
   }
 
-  /// Stretches a password, which takes a CPU about 0.2 s.
+  /// Stretches a password, which takes tens of milliseconds.
   ///
   /// @param salt known only to the servers; otherwise a visitor could compute and try passes
   ///   without the limit on attempts

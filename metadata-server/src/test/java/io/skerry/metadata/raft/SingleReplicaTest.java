@@ -17,6 +17,7 @@ import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PauseJob;
 import io.skerry.metadata.command.fs.MakeDirectory;
+import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.identity.ReportSyncJob;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
@@ -34,9 +35,9 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.chunk.Sweep;
-import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
@@ -44,7 +45,6 @@ import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Job;
@@ -212,18 +212,14 @@ final class SingleReplicaTest {
       put(root, link("kept", Optional.empty(), Credential.NEVER));
       put(root, link("expired", Optional.empty(), 1));
       put(root, link("file", Optional.of(new Name("a")), Credential.NEVER));
-      Dentry file = new Dentry(1, InodeId.ROOT, new Name("a"), new InodeId(9), FileType.REGULAR);
+      var none = new AllocationRequest(0, 0, 0, List.of(), 0);
+      Command create = new MetadataFixture().create(MetadataFixture.ALICE, "a", 0644, none);
       LinkMonitor monitor = new LinkMonitor(groups, rows, clock);
 
       monitor.step();
-      put(data, file);
+      commit(data, create);
       monitor.step();
-      commit(
-          data,
-          state -> {
-            state.delete(file.key());
-            return Outcome.done();
-          });
+      commit(data, new Unlink(1, MetadataFixture.ALICE, MetadataFixture.at("a")));
       monitor.step();
       assertEquals(
           List.of("file", "kept"),

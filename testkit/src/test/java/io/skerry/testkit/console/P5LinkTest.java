@@ -104,7 +104,7 @@ class P5LinkTest {
                 "/api/links/create",
                 Map.of("path", tree.path("above/public"), "days", 1, "password", "", "note", ""))
             .ok();
-    assertTrue(created.get("url").asText().startsWith(console.url() + "/#/link/"));
+    assertTrue(created.get("url").asText().matches("http://[^/]+/#/link/[\\w-]{32}"));
     TestConsole visitor = console.with(token(created.get("url").asText()));
 
     JsonNode view = visitor.get("/api/visit").ok();

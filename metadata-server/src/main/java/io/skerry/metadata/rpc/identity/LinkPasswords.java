@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Hashes and verifies the passwords of share links, on the calling thread. Only the root group's
 /// leader verifies them, so its limit on attempts applies to all consoles together. Thread-safe.
@@ -19,7 +20,9 @@ final class LinkPasswords {
   private static final int MIN_LENGTH = 8;
   private static final int MAX_LENGTH = 256;
   private static final int SALT_BYTES = 16;
-  private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Well below the time after which a client retries, which would count a guess twice.
+  private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(1);
 
   /// Keeps visitors from taking more than one of the leader's CPUs.
   private final Semaphore hashing = new Semaphore(1, /* fair= */ true);
@@ -38,32 +41,33 @@ final class LinkPasswords {
     byte[] bytes = new byte[SALT_BYTES];
     random.nextBytes(bytes);
     String salt = HexFormat.of().formatHex(bytes);
-    return new Credential.Link.Password(salt, LinkSecrets.hash(pass(secret, salt, password)));
+    String pass = inTurn(() -> LinkSecrets.pass(secret, salt, password));
+    return new Credential.Link.Password(salt, LinkSecrets.hash(pass));
   }
 
-  /// Returns the pass if the password is correct. An attempt is counted before it is checked, so
-  /// parallel ones cannot exceed the limit.
+  /// Returns the pass if the password is correct. Attempts take turns, so parallel ones cannot
+  /// exceed the limit.
   ///
   /// @throws RpcException `QUOTA_EXCEEDED` after too many wrong passwords
   Optional<String> verify(
       String link, Credential.Link.Password stored, String secret, String password) {
-    if (!attempts.tryAcquire(link, System.nanoTime())) {
-      throw new RpcException(
-          ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
-    }
-    boolean wrong = false;
-    try {
-      String pass = password.length() > MAX_LENGTH ? "" : pass(secret, stored.salt(), password);
-      wrong = !LinkSecrets.matches(pass, stored.hash());
-      return wrong ? Optional.empty() : Optional.of(pass);
-    } finally {
-      if (!wrong) {
-        attempts.release(link, System.nanoTime());
-      }
-    }
+    return inTurn(
+        () -> {
+          if (!attempts.tryAcquire(link, System.nanoTime())) {
+            throw new RpcException(
+                ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
+          }
+          Optional<String> pass =
+              Optional.of(password)
+                  .filter(it -> it.length() <= MAX_LENGTH)
+                  .map(it -> LinkSecrets.pass(secret, stored.salt(), it))
+                  .filter(it -> LinkSecrets.matches(it, stored.hash()));
+          pass.ifPresent(_ -> attempts.release(link, System.nanoTime()));
+          return pass;
+        });
   }
 
-  private String pass(String secret, String salt, String password) {
+  private <T> T inTurn(Supplier<T> work) {
     BlockingPolicy.requireBlockingThread();
     try {
       if (!hashing.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -74,7 +78,7 @@ final class LinkPasswords {
       throw RpcException.stopping();
     }
     try {
-      return LinkSecrets.pass(secret, salt, password);
+      return work.get();
     } finally {
       hashing.release();
     }
