@@ -99,7 +99,8 @@ public final class ProviderHttp implements AutoCloseable {
   private static HttpRequest convert(HTTPRequest request) throws ProviderException {
     HttpRequest.Builder converted =
         HttpRequest.newBuilder(request.getURI())
-            .header("Accept", "application/json")
+            // Kubernetes serves its keys only as the second type.
+            .header("Accept", "application/json, application/jwk-set+json")
             .method(
                 request.getMethod().name(),
                 request.getBody() == null

@@ -60,7 +60,8 @@ final class WorkloadVerifierTest {
             fetches.incrementAndGet();
             body = "{\"issuer\":\"" + issuer + "\",\"jwks_uri\":\"" + issuer + "/keys\"}";
           }
-          call.sendResponseHeaders(200, 0);
+          String accepted = String.valueOf(call.getRequestHeaders().getFirst("Accept"));
+          call.sendResponseHeaders(accepted.contains("application/jwk-set+json") ? 200 : 406, 0);
           call.getResponseBody().write(body.getBytes(UTF_8));
           call.close();
         });
