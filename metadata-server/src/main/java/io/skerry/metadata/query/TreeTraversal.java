@@ -9,7 +9,9 @@ import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -28,28 +30,50 @@ final class TreeTraversal {
 
   private final StateReader state;
   private final HistoryPermissions permissions;
+  private final PathWalk walk;
+  private final boolean followRoutes;
   private final Deque<Level> levels = new ArrayDeque<>();
   private final Optional<Inode> start;
   private long inaccessible;
 
   /// A directory on the traversal stack.
-  private static final class Level {
+  private final class Level {
     final Inode directory;
-    final Deque<Dentry> page = new ArrayDeque<>();
-    Optional<Name> last;
 
-    Level(Inode directory, Optional<Name> last) {
+    /// Whether only the entries that lead to a share or to the scope are visible.
+    final boolean routeOnly;
+
+    final Deque<Dentry> page = new ArrayDeque<>();
+    Optional<Name> last = Optional.empty();
+
+    /// Whether no entries follow those in the page.
+    boolean complete;
+
+    Level(Inode directory, boolean routeOnly) {
       this.directory = directory;
-      this.last = last;
+      this.routeOnly = routeOnly;
     }
 
-    Optional<Dentry> next(StateReader state) {
-      if (page.isEmpty()) {
-        page.addAll(state.scan(Dentry.after(directory.namespace(), directory.id(), last), PAGE));
+    Optional<Dentry> next() {
+      if (page.isEmpty() && !complete) {
+        page.addAll(
+            routeOnly
+                ? walk.routeEntries(directory).stream()
+                    .filter(it -> last.isEmpty() || it.name().compareTo(last.get()) > 0)
+                    .toList()
+                : state.scan(Dentry.after(directory.namespace(), directory.id(), last), PAGE));
+        complete = routeOnly || page.size() < PAGE;
       }
       Optional<Dentry> next = Optional.ofNullable(page.poll());
       next.ifPresent(entry -> last = Optional.of(entry.name()));
       return next;
+    }
+
+    Optional<Dentry> seek(Name name) {
+      last = Optional.of(name);
+      return routeOnly
+          ? walk.routeEntries(directory).stream().filter(it -> it.name().equals(name)).findFirst()
+          : state.get(Dentry.key(directory.namespace(), directory.id(), name));
     }
   }
 
@@ -57,10 +81,20 @@ final class TreeTraversal {
   ///   the traversal resumes at the next name
   TreeTraversal(StateReader state, Caller caller, FileTarget tree, List<Name> cursor)
       throws RejectedException {
+    this(state, caller, tree, cursor, /* followRoutes= */ false);
+  }
+
+  /// @param followRoutes whether to continue, as listings do, through directories that only lead to
+  ///   the caller's shares or scope
+  TreeTraversal(
+      StateReader state, Caller caller, FileTarget tree, List<Name> cursor, boolean followRoutes)
+      throws RejectedException {
     this.state = state;
     this.permissions = new HistoryPermissions(state, caller);
-    Inode top = new PathWalk(state, caller).lookUp(tree);
-    if (top.isDirectory()) {
+    this.walk = new PathWalk(state, caller);
+    this.followRoutes = followRoutes;
+    Inode top = walk.lookUp(tree, followRoutes ? NamespaceRole.NONE : NamespaceRole.READER);
+    if (top.isDirectory() && !(followRoutes && walk.isRouteOnly(top))) {
       Permissions.require(state, caller, top, LIST);
     }
     this.start = resume(top, cursor);
@@ -73,10 +107,15 @@ final class TreeTraversal {
 
   /// Advances to the next entry. Empty at the end of the tree.
   Optional<Inode> next() {
+    return nextEntry().map(this::child);
+  }
+
+  /// Like [#next], but reads the inodes of directories only.
+  Optional<Dentry> nextEntry() {
     while (!levels.isEmpty()) {
-      Optional<Inode> next = levels.getLast().next(state).map(this::child);
+      Optional<Dentry> next = levels.getLast().next();
       if (next.isPresent()) {
-        if (next.get().isDirectory() && !enter(next.get())) {
+        if (next.get().type() == FileType.DIRECTORY && !enter(child(next.get()))) {
           inaccessible++;
         }
         return next;
@@ -100,15 +139,17 @@ final class TreeTraversal {
     return permissions.isAllowed(file, Permissions.READ);
   }
 
+  Inode child(Dentry entry) {
+    return state.get(entry.childKey()).orElseThrow();
+  }
+
   private Optional<Inode> resume(Inode top, List<Name> cursor) {
     Optional<Inode> current = Optional.of(top);
     for (Name name : cursor) {
-      if (current.filter(this::canList).isEmpty()) {
+      if (current.isEmpty() || !enter(current.get())) {
         return Optional.empty();
       }
-      Inode directory = current.get();
-      descend(new Level(directory, Optional.of(name)));
-      current = state.get(Dentry.key(directory.namespace(), directory.id(), name)).map(this::child);
+      current = levels.getLast().seek(name).map(this::child);
     }
     current.ifPresent(this::enter);
     return current;
@@ -116,25 +157,29 @@ final class TreeTraversal {
 
   /// Descends into a directory if the caller may list it, and returns whether so.
   private boolean enter(Inode inode) {
-    boolean allowed = canList(inode);
-    if (allowed) {
-      descend(new Level(inode, Optional.empty()));
+    if (!inode.isDirectory()) {
+      return false;
     }
-    return allowed;
-  }
-
-  private void descend(Level level) {
-    if (levels.size() >= MAX_PAGES) {
-      levels.getLast().page.clear();
+    boolean listable = permissions.isAllowed(inode, LIST);
+    boolean routeOnly = followRoutes && isRouteOnly(inode, listable);
+    if (listable || routeOnly) {
+      if (levels.size() >= MAX_PAGES) {
+        levels.getLast().page.clear();
+        levels.getLast().complete = false;
+      }
+      levels.addLast(new Level(inode, routeOnly));
     }
-    levels.addLast(level);
+    return listable || routeOnly;
   }
 
-  private Inode child(Dentry entry) {
-    return state.get(entry.childKey()).orElseThrow();
-  }
-
-  private boolean canList(Inode inode) {
-    return inode.isDirectory() && permissions.isAllowed(inode, LIST);
+  /// The caller's role in a fully listed directory continues into the listable ones in it. Anywhere
+  /// else, the mode alone does not show what is visible.
+  private boolean isRouteOnly(Inode directory, boolean listable) {
+    boolean hasRole = !levels.isEmpty() && !levels.getLast().routeOnly;
+    try {
+      return (!hasRole || (!listable && walk.isOnRoute(directory))) && walk.isRouteOnly(directory);
+    } catch (RejectedException e) {
+      return true; // the role is unknown, so nothing but routes may be shown
+    }
   }
 }

@@ -34,7 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,24 +63,6 @@ class FilesApiTest {
   @AfterAll
   static void stop() {
     console.close();
-  }
-
-  @Test
-  void listingIsPagedAndFiltered() throws IOException {
-    List<String> names = IntStream.range(100, 300).mapToObj(i -> "f" + i).toList();
-    String directory = space.fill("paged", names);
-
-    JsonNode first = console.get("/api/files/list", "path", directory).ok();
-    JsonNode last =
-        console.get("/api/files/list", "path", directory, "after", first.get("next").asText()).ok();
-    assertEquals(names.subList(0, 100), first.findValuesAsText("name"));
-    assertEquals(names.subList(100, 200), last.findValuesAsText("name"));
-    assertTrue(last.get("next").isNull());
-
-    space.write("paged/.hidden", "");
-    assertEquals(names.subList(150, 160), list(directory, "f25"));
-    assertEquals(List.of("f250"), list(directory, "f250"));
-    assertEquals(List.of(".hidden"), list(directory, "."));
   }
 
   @Test
@@ -142,8 +124,7 @@ class FilesApiTest {
       assertTrue(disposition.matches("attachment; filename\\*=UTF-8''[\\w%.-]+"), disposition);
       assertTrue(URLDecoder.decode(disposition, UTF_8).endsWith("''" + name), disposition);
     }
-    assertEquals(
-        TestNamespace.HOSTILE_NAMES.stream().sorted().toList(), list(space.path("hostile"), ""));
+    assertEquals(Set.copyOf(TestNamespace.HOSTILE_NAMES), Set.copyOf(list(space.path("hostile"))));
   }
 
   @Test
@@ -169,7 +150,7 @@ class FilesApiTest {
 
     rename(path, shown, "d").expect(409);
     delete(path, shown, "trash").expect(409);
-    assertEquals(List.of("a", "b", "c"), list(space.path("pinned"), ""));
+    assertEquals(List.of("a", "b", "c"), list(space.path("pinned")));
   }
 
   @Test
@@ -195,7 +176,7 @@ class FilesApiTest {
     String toFolder = files.createSymbolicLink(space.path("links/folder"), "target").path();
 
     assertEquals("old", console.download("/api/files/download", "path", toFile).text());
-    assertEquals(List.of("file"), list(toFolder, ""));
+    assertEquals(List.of("file"), list(toFolder));
     replace(toFile, files.stat(toFile, LinkPolicy.FOLLOW).versionId()).expect(409);
     delete(toFolder, inode(toFolder), "trash").ok();
     assertEquals("old", space.read("links/target/file"));
@@ -247,7 +228,7 @@ class FilesApiTest {
     for (String target : List.of(replacing, quiet.path("new"))) {
       try (Socket _ = sendAllButLastByte(target)) {
         awaitInodes(quiet, inodes + 1);
-        assertEquals(List.of("file"), list("/" + quiet.name(), ""));
+        assertEquals(List.of("file"), list("/" + quiet.name()));
       }
       awaitInodes(quiet, inodes);
     }
@@ -307,16 +288,22 @@ class FilesApiTest {
     String path = space.write("versions/file", "first");
     files.delete(space.write("versions/file", "second"));
 
-    assertEquals(
-        List.of("file"),
-        console
-            .get("/api/versions/deleted", "path", space.path("versions"))
-            .ok()
-            .findValuesAsText("name"));
+    JsonNode once = console.get("/api/trash", "path", space.path("versions")).ok();
+    assertEquals(List.of("file"), once.findValuesAsText("name"));
+    assertEquals(1, files.trash().empty(space.path("versions")));
+    JsonNode versioned = console.get("/api/trash", "path", space.path("versions")).ok();
+    assertEquals("file", versioned.at("/versioned/0/name").asText());
     String oldest =
         console.get("/api/versions", "path", path).ok().findValuesAsText("id").getLast();
     console.post("/api/versions/restore", Map.of("path", path, "id", oldest)).ok();
     assertEquals("first", space.read("versions/file"));
+    console.post("/api/trash/purge-versions", Map.of("path", path)).expect(409);
+
+    files.delete(path);
+    console.post("/api/trash/empty", Map.of("path", space.path("versions"))).ok();
+    assertEquals(
+        List.of(),
+        console.get("/api/trash", "path", space.path("versions")).ok().findValuesAsText("name"));
   }
 
   @Test
@@ -360,11 +347,11 @@ class FilesApiTest {
       files.delete(space.write("trashed", text));
     }
     List<String> ids =
-        console.get("/api/trash", "namespace", NAMESPACE).ok().findValuesAsText("id");
+        console.get("/api/trash", "path", "/" + NAMESPACE).ok().findValuesAsText("id");
     assertEquals(
         ids.subList(1, ids.size()),
         console
-            .get("/api/trash", "namespace", NAMESPACE, "after", ids.getFirst())
+            .get("/api/trash", "path", "/" + NAMESPACE, "after", ids.getFirst())
             .ok()
             .findValuesAsText("id"));
 
@@ -380,7 +367,7 @@ class FilesApiTest {
     assertEquals(
         ids.size() - 2,
         console
-            .post("/api/trash/empty", Map.of("namespace", NAMESPACE))
+            .post("/api/trash/empty", Map.of("path", "/" + NAMESPACE))
             .ok()
             .get("deleted")
             .asInt());
@@ -423,11 +410,8 @@ class FilesApiTest {
     }
   }
 
-  private static List<String> list(String path, String prefix) throws IOException {
-    return console
-        .get("/api/files/list", "path", path, "prefix", prefix)
-        .ok()
-        .findValuesAsText("name");
+  private static List<String> list(String path) throws IOException {
+    return console.get("/api/files/list", "path", path).ok().findValuesAsText("name");
   }
 
   private static String inode(String path) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.FileStatus;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -151,17 +152,18 @@ class FilesBrowserTest {
     browser.awaitText("name is in use");
     click("Restore", "Empty trash");
     assertEquals("venue,9000\n", space.read("reports/costs (restored).csv"));
-    browser.fill("confirmation", "studio");
+    browser.fill("confirmation", "reports");
     click("Empty trash");
-    browser.awaitText("Nothing in the trash");
+    browser.awaitText("Permanently deleted");
 
     space.files().delete(space.write("old/minutes.txt", "minutes"));
     space.files().removeDirectory(space.path("old"));
-    click("Browse", "Trash", "Restore the contents of old", "Restore all");
+    click("studio", "Restore the contents of old", "Restore all");
     browser.awaitText("Restored 2 items");
     assertEquals("minutes", space.read("old/minutes.txt"));
 
-    click("Browse", "reports", "Deleted files", "notes.txt");
+    space.files().rename(space.path("old/minutes.txt"), space.path("minutes.txt"), false);
+    click("Browse", "old", "Trash", "Versions of minutes.txt");
     browser.awaitText("This file was deleted");
   }
 
@@ -175,7 +177,8 @@ class FilesBrowserTest {
     browser.screenshot("files-hostile");
     assertEquals(
         TestNamespace.HOSTILE_NAMES.size(), links("innerText").stream().distinct().count());
-    List<String> names = TestNamespace.HOSTILE_NAMES.stream().sorted().toList();
+    List<String> names =
+        console.get("/api/files/list", "path", folder).ok().findValuesAsText("name");
     List<String> links = links("hash");
     for (int i = 0; i < names.size(); i++) {
       browser.open(links.get(i).substring("#/".length()));
@@ -207,21 +210,63 @@ class FilesBrowserTest {
   }
 
   @Test
-  void pagesFiltersAndExplainsARefusal() throws IOException {
+  void pagesSortsSearchesAndExplainsARefusal() throws IOException {
     String folder =
         space.fill("frames", IntStream.range(100, 205).mapToObj(i -> "frame-" + i).toList());
     browser.signIn(console);
     browser.open("files?path=" + folder);
     click("Next");
     browser.awaitText("5 items on this page");
-    click("Previous");
-    browser.awaitRow("frame-100");
-    browser.fill("prefix", "frame-15");
-    browser.awaitText("10 items");
+    click("Name");
+    browser.awaitRow("frame-105");
+    browser.awaitNoText("frame-104");
+    browser.fill("q", "FRAME");
+    click("Search", "Find more");
+    browser.awaitText("105 results");
+    browser.inspect("files-search");
 
+    click("Browse");
+    browser.awaitRow("frame-100");
     space.files().setMode(folder, 0);
     click("Refresh");
     browser.awaitText("Permission denied");
+  }
+
+  @Test
+  void sharesAFolderWhoseReaderCopiesFromItOnAPhone(LocalCluster cluster) throws IOException {
+    space.fill("brand", List.of("a.txt", "b.txt", "c.txt"));
+    browser.signIn(console);
+    browser.open("files?path=/studio");
+    click("Share brand");
+    browser.fill("grantee", "bob");
+    click("Add");
+    browser.awaitText("Added by alice");
+    browser.inspect("files-share");
+    click("Close");
+
+    try (TestConsole bob = new TestConsole(cluster, "bob")) {
+      new TestNamespace("demo", bob.skerry().files()).write("of-bob/a.txt", "own");
+      browser.signIn(bob);
+      browser.awaitText("From alice · Can view");
+      browser.inspect("files-landing");
+      browser.resize(390, 800);
+      click("brand");
+      browser.find("[aria-label='Select a.txt']").click();
+      browser.press(Keys.chord(Keys.SHIFT, Keys.ARROW_DOWN));
+      browser.awaitText("2 selected");
+      for (String control : List.of("Upload", "New folder", "Move", "Delete", "Diagnose")) {
+        assertFalse(browser.text().contains(control), control);
+      }
+      browser.inspect("files-phone");
+      click("Copy", "All places", "demo", "of-bob", "Copy here");
+      browser.awaitText("The name is in use");
+      browser.inspect("files-conflict");
+      click("Continue");
+      browser.awaitText("Copied 2 items");
+      assertEquals(
+          List.of("a (2).txt", "a.txt", "b.txt"),
+          space.files().list("/demo/of-bob").toList().stream().map(FileStatus::name).toList());
+    }
   }
 
   private static void click(String... controls) {

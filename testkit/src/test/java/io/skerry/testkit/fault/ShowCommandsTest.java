@@ -200,8 +200,7 @@ class ShowCommandsTest {
           json("version list /same/file"),
           console.get("/api/versions", "path", "/same/file").ok().get("versions"));
       assertEquals(
-          json("trash list /same"),
-          console.get("/api/trash", "namespace", "same").ok().at("/page/entries"));
+          json("trash list /same"), console.get("/api/trash", "path", "/same").ok().get("trashed"));
       JsonNode alice = json("user show alice");
       assertTrue(
           console.get("/api/accounts").ok().get("users").valueStream().anyMatch(alice::equals));

@@ -121,6 +121,14 @@ public interface FileSystem {
   /// this requires read permission but not search permission.
   DirectoryListing listNames(String path) throws SkerryException;
 
+  /// Searches the names below a directory on the server, depth first. One call examines a bounded
+  /// number of entries. It finds what the caller could find by listing, and follows no symbolic
+  /// links inside the tree. The result is not a snapshot if the tree changes between calls.
+  ///
+  /// @param text words that must all occur in a name, regardless of case; at most 255 characters
+  /// @param cursor a [SearchPage#next], or empty to start
+  SearchPage search(String directory, String text, String cursor) throws SkerryException;
+
   /// Creates a directory in an existing parent.
   ///
   /// @param mode permission bits, within 07777

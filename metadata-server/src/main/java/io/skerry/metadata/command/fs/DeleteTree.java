@@ -12,9 +12,9 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TreeDeleteCheck;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -60,7 +60,7 @@ public record DeleteTree(
     TreeRoot root = resolveRoot(state);
     if (skipTrash) {
       Permissions.requireMayPurge(caller);
-      BucketOwnership.requireMayPurge(state, caller, target.namespace(), root.entry().parent());
+      TreeOwnership.requireMayPurge(state, caller, target.namespace(), root.entry().parent());
     }
     if (needsCheck(root.inode())) {
       TreeDeleteCheck check = TreeDeleteCheck.of(state, root.inode(), priorCheck);

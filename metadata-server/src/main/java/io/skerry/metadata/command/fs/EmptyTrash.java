@@ -10,9 +10,9 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -64,7 +64,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
     // Only the user that deleted a tree is known to have permission on all of it (ADR 0007).
     boolean remover = caller.superuser() || caller.uid() == row.uid();
     return permissions.canManage(row, inode)
-        && !BucketOwnership.isGuest(state, caller, namespace, row.parent())
+        && !TreeOwnership.isGuest(state, caller, namespace, row.parent())
         && (inode.children() == 0
             || (remover && Permissions.isAllowed(state, caller, inode, required)));
   }

@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -18,6 +19,9 @@ import io.skerry.proto.types.FileType;
 /// Creates an empty directory. Outcome: the inode ID.
 public record MakeDirectory(long nowNanos, Caller caller, FileTarget target, Mode mode)
     implements NamespaceCommand {
+  /// A home directory starts private, whatever mode the client requests.
+  private static final int HOME_MODE = 0700;
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
@@ -26,7 +30,14 @@ public record MakeDirectory(long nowNanos, Caller caller, FileTarget target, Mod
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
-    Inodes.Spec spec = Inodes.Spec.plain(FileType.DIRECTORY, mode);
-    return Outcome.done(new Inodes(state, nowNanos).create(caller, slot, spec).id().value());
+    Inodes inodes = new Inodes(state, nowNanos);
+    boolean home =
+        slot.entry().isEmpty()
+            && TreeOwnership.isHome(state, caller, slot.directory(), slot.name());
+    if (!home) {
+      inodes.requireCreatable(caller, slot);
+    }
+    Inodes.Spec spec = Inodes.Spec.plain(FileType.DIRECTORY, home ? Mode.of(HOME_MODE) : mode);
+    return Outcome.done(inodes.createUnchecked(caller, slot, spec).id().value());
   }
 }

@@ -7,9 +7,9 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.rules.version.PathHistory;
 import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.Outcome;
@@ -33,7 +33,7 @@ public record PurgeVersions(Caller caller, FileTarget target) implements ClientC
       throw new RejectedException(ErrorCode.READ_ONLY);
     }
     for (VersionName name : path.names()) {
-      BucketOwnership.requireMayPurge(state, caller, target.namespace(), name.directory());
+      TreeOwnership.requireMayPurge(state, caller, target.namespace(), name.directory());
     }
     VersionRetention.Purged purged =
         new VersionRetention(state, target.namespace()).purge(caller, path);

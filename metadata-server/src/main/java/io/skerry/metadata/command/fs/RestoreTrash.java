@@ -16,10 +16,10 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.TrashSuccessors;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Outcome;
@@ -102,7 +102,7 @@ public record RestoreTrash(
         throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
       }
       PathWalk.Slot slot = walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
-      BucketOwnership.requireMayMove(state, caller, row.parent(), slot.directory());
+      TreeOwnership.requireMayMove(state, caller, row.parent(), slot.directory());
       return slot;
     }
     Optional<TrashPermissions.Ancestry> origin =

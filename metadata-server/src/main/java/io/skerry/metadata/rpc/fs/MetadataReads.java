@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.skerry.metadata.query.FindNames;
 import io.skerry.metadata.query.FindQuota;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
@@ -15,6 +16,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileType;
+import io.skerry.proto.rpc.FindNamesReply;
+import io.skerry.proto.rpc.FindNamesRequest;
 import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.ListReply;
@@ -32,11 +35,13 @@ import io.skerry.transport.net.HeapBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/// Implements the read-only namespace calls: stat, list, tree summary and quota lookup.
+/// Implements the read-only namespace calls: stat, list, tree summary, search and quota lookup.
 final class MetadataReads {
   private static final int DEFAULT_PAGE_ENTRIES = 1_024;
   private static final int MAX_SUMMED_ENTRIES = 10_000;
+  private static final int MAX_SEARCHED_ENTRIES = 20_000;
 
   /// The listing cache gets 1/16 of the heap: about 90,000 entries with 512 MiB.
   private static final int CACHE_HEAP_DIVISOR = 16;
@@ -151,6 +156,27 @@ final class MetadataReads {
         .setBytes(sum.bytes())
         .setUnreadableDirectories(sum.inaccessible())
         .addAllCursor(sum.cursor().stream().map(Name::value).toList())
+        .build();
+  }
+
+  FindNamesReply find(FindNamesRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
+    List<Name> cursor = request.getCursorList().stream().map(RequestMapper::name).toList();
+    FindNames query =
+        new FindNames(
+            resolved.caller(), resolved.target(), request.getText(), cursor, MAX_SEARCHED_ENTRIES);
+    FindNames.Page page = calls.scan(resolved.location().replica(), query::execute);
+    FindNamesReply.Builder reply = FindNamesReply.newBuilder();
+    for (FindNames.Match match : page.matches()) {
+      reply
+          .addMatchesBuilder()
+          .setName(match.path().stream().map(Name::value).collect(Collectors.joining("/")))
+          .setAttributes(Replies.attributes(match.inode(), resolver.snapshot()));
+    }
+    return reply
+        .setUnreadableDirectories(page.inaccessible())
+        .addAllCursor(page.cursor().stream().map(Name::value).toList())
         .build();
   }
 

@@ -89,6 +89,7 @@ public final class NamespaceHandlers implements BindableService {
         .unary(NamespaceServiceGrpc.getStatMethod(), lookups::stat)
         .unary(NamespaceServiceGrpc.getListMethod(), lookups::list)
         .unary(NamespaceServiceGrpc.getSummarizeTreeMethod(), lookups::sum)
+        .unary(NamespaceServiceGrpc.getFindNamesMethod(), lookups::find)
         .unary(NamespaceServiceGrpc.getLocateDataMethod(), locations::locate)
         .unary(NamespaceServiceGrpc.getRecallDataMethod(), locations::recall)
         .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)

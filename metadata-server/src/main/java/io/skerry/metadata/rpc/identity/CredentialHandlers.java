@@ -70,7 +70,7 @@ public final class CredentialHandlers implements BindableService {
   private final KeyRing keys;
   private final AdvertisedServers servers;
   private final CredentialIssuer issuer;
-  private final BucketNamespaceCreator buckets;
+  private final OpenNamespaceCreator buckets;
   private final SecureRandom random = new SecureRandom();
 
   public CredentialHandlers(HandlerDependencies shared, AdvertisedServers servers) {
@@ -80,7 +80,7 @@ public final class CredentialHandlers implements BindableService {
     this.keys = shared.keys();
     this.servers = servers;
     this.issuer = new CredentialIssuer(shared);
-    this.buckets = new BucketNamespaceCreator(shared);
+    this.buckets = OpenNamespaceCreator.forBuckets(shared);
   }
 
   @Override

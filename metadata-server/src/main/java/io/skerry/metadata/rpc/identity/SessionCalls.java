@@ -26,19 +26,24 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates, verifies and ends browser sessions for a shared console (ADR 0051). Retries are safe.
 final class SessionCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionCalls.class);
   private static final int SECRET_BYTES = 32;
 
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final GatewayCertificateIssuer issuer;
+  private final OpenNamespaceCreator homes;
 
   SessionCalls(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.issuer = new GatewayCertificateIssuer(shared, servers);
+    this.homes = OpenNamespaceCreator.forHomes(shared);
   }
 
   CreateSessionReply create(CreateSessionRequest request) {
@@ -71,6 +76,7 @@ final class SessionCalls {
     if (BrowserSessions.isExtensionDue(session, now)) {
       submit(new ExtendSession(session.key(), now));
     }
+    createHomeNamespace();
     var reply =
         AuthenticateBrowserReply.newBuilder()
             .setCertificate(issuer.issue(rows, session, request.getPublicKey(), now));
@@ -80,6 +86,15 @@ final class SessionCalls {
           issuer.issue(rows, session.withRole(Role.USER), request.getPublicKey(), now));
     }
     return reply.build();
+  }
+
+  /// A person with only a browser needs a place for files. A failure must not prevent sign-in.
+  private void createHomeNamespace() {
+    try {
+      var _ = homes.createIfMissing(resolver.root());
+    } catch (RpcException e) {
+      LOG.warn("cannot create the namespace of home directories: {}", e.getMessage());
+    }
   }
 
   SignOutReply signOut(SignOutRequest request) {

@@ -20,10 +20,10 @@ import io.skerry.metadata.rules.inode.ImplicitDirectories;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.Acls;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.rules.version.VersionRetention;
@@ -187,7 +187,7 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
 
   private void requireMayPurge(ObjectPath path) throws RejectedException {
     Permissions.requireMayPurge(caller);
-    BucketOwnership.requireMayPurge(state, caller, path.target().namespace(), path.parent().id());
+    TreeOwnership.requireMayPurge(state, caller, path.target().namespace(), path.parent().id());
   }
 
   private static void require(boolean removable) throws RejectedException {

@@ -184,6 +184,11 @@ public final class PathWalk {
             || !shared.visibleEntries(directory).isEmpty());
   }
 
+  /// Returns whether a directory is one of the caller's shares or its scope, or leads to one.
+  public boolean isOnRoute(Inode directory) {
+    return shared != null && shared.isOnRoute(directory.namespace(), directory.id());
+  }
+
   /// Returns the entries of a directory for which [#isRouteOnly] holds, in name order.
   public List<Dentry> routeEntries(Inode directory) {
     return shared == null ? List.of() : shared.visibleEntries(directory);

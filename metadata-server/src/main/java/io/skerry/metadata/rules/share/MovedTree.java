@@ -5,10 +5,10 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.chunk.FileKeys;
-import io.skerry.metadata.rules.permission.BucketOwnership;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.ShareCoverage;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -45,7 +45,7 @@ public final class MovedTree {
     if (from.id().equals(to.id()) || caller.isMirror()) {
       return;
     }
-    BucketOwnership.requireMayMove(state, caller, from.id(), to);
+    TreeOwnership.requireMayMove(state, caller, from.id(), to);
     ShareCoverage before = ShareCoverage.of(state, from.namespace(), from.id());
     ShareCoverage after = ShareCoverage.of(state, to.namespace(), to.id());
     requireNoHardLinks(state.get(moved).orElseThrow(), before, after);

@@ -19,6 +19,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
+import io.skerry.client.SearchPage;
 import io.skerry.client.Shares;
 import io.skerry.client.Snapshots;
 import io.skerry.client.SpaceStatus;
@@ -75,6 +76,8 @@ import io.skerry.proto.rpc.CreateHardLinkRequest;
 import io.skerry.proto.rpc.CreateSpecialFileRequest;
 import io.skerry.proto.rpc.CreateSymbolicLinkRequest;
 import io.skerry.proto.rpc.DeleteTreeRequest;
+import io.skerry.proto.rpc.FindNamesReply;
+import io.skerry.proto.rpc.FindNamesRequest;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.PunchHoleRequest;
@@ -695,6 +698,27 @@ final class RemoteFileSystem implements FileSystem {
       request.clearCursor().addAllCursor(reply.getCursorList());
     } while (reply.getCursorCount() > 0);
     return sum;
+  }
+
+  @Override
+  public SearchPage search(String directory, String text, String cursor) throws SkerryException {
+    RemotePath tree = parseInNamespace(directory);
+    var request =
+        FindNamesRequest.newBuilder()
+            .setTree(tree.reference(LinkPolicy.FOLLOW))
+            .setText(text)
+            .addAllCursor(cursor.isEmpty() ? List.of() : List.of(cursor.split("/", -1)));
+    FindNamesReply reply =
+        calls.query(tree, NamespaceServiceGrpc.getFindNamesMethod(), request.build());
+    List<FileStatus> matches = new ArrayList<>();
+    for (var match : reply.getMatchesList()) {
+      RemotePath path = RemotePath.parse(tree + "/" + match.getName());
+      matches.add(FileStatusMapper.status(path, match.getAttributes()));
+    }
+    return new SearchPage(
+        matches,
+        reply.getUnreadableDirectories(),
+        Optional.of(String.join("/", reply.getCursorList())).filter(it -> !it.isEmpty()));
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.skerry.console.files;
 
 import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,27 @@ record ClusterPath(List<String> names) {
 
   ClusterPath child(String name) {
     return new ClusterPath(Stream.concat(names.stream(), Stream.of(name)).toList());
+  }
+
+  void requireBelowRoot() {
+    if (names.size() < 2) {
+      throw ApiException.badRequest("A namespace cannot be moved or copied; select its contents");
+    }
+  }
+
+  /// Returns the entry at this path, unless it is another one than the user saw.
+  FileStatus requireInode(FileSystem files, String inode) throws SkerryException {
+    FileStatus status = files.stat(text());
+    if (!Long.toString(status.inode()).equals(inode)) {
+      throw changed(text(), "another entry has taken this name");
+    }
+    return status;
+  }
+
+  /// Returns the failure for a request that is based on an outdated page.
+  static SkerryException changed(String path, String reason) {
+    return SkerryException.of(
+        ErrorCode.VERSION_CONFLICT, path, reason + "; refresh the page and try again");
   }
 
   /// Fetches the current settings of the path's namespace.

@@ -7,10 +7,12 @@ import io.skerry.console.http.Routes;
 public final class FileRoutes implements AutoCloseable {
   private final Skerry skerry;
   private final RestoreRoutes restores;
+  private final MoveRoutes moves;
 
   public FileRoutes(Skerry skerry) {
     this.skerry = skerry;
     this.restores = new RestoreRoutes(skerry);
+    this.moves = new MoveRoutes(skerry);
   }
 
   /// Adds the endpoints.
@@ -26,14 +28,16 @@ public final class FileRoutes implements AutoCloseable {
     new TrashRoutes(skerry).register(routes);
     new LinkRoutes(skerry).register(routes);
     restores.register(routes);
+    moves.register(routes);
     routes.get(
         "/api/files/diagnosis",
         call -> skerry.diagnostics().diagnoseFile(ClusterPath.of(call).text()));
   }
 
-  /// Interrupts the snapshot restores in progress.
+  /// Interrupts the moves, copies and snapshot restores in progress.
   @Override
   public void close() {
     restores.stopAll();
+    moves.stopAll();
   }
 }

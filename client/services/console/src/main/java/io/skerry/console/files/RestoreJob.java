@@ -12,21 +12,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /// One snapshot restore or dry run, with a bounded record of its progress. Thread-safe.
-final class RestoreJob implements RestoreListener {
+final class RestoreJob extends Job implements RestoreListener {
   private static final int MAX_LISTED = 200;
 
   /// @param path the live path to restore
   record Request(String snapshot, String path, boolean dryRun) {}
-
-  enum State {
-    RUNNING,
-    FINISHED,
-    STOPPED,
-    FAILED
-  }
 
   record Change(Action action, String path) {}
 
@@ -43,17 +35,12 @@ final class RestoreJob implements RestoreListener {
       long problemCount,
       List<String> problems) {}
 
-  private final String id = UUID.randomUUID().toString();
   private final Instant started = Instant.now();
-  private final Thread thread = Thread.ofVirtual().name("console-restore").unstarted(this::run);
   private final Map<Action, Long> counts = new EnumMap<>(Action.class);
   private final List<Change> changes = new ArrayList<>();
-  private final List<String> problems = new ArrayList<>();
   private final Request request;
   private final SnapshotRestore restore;
   private Optional<String> safetySnapshot = Optional.empty();
-  private long problemCount;
-  private volatile State state = State.RUNNING;
 
   /// Looks up the path in the snapshot and changes nothing.
   RestoreJob(Skerry skerry, Request request) throws SkerryException {
@@ -64,56 +51,29 @@ final class RestoreJob implements RestoreListener {
             skerry, names.getFirst(), request.snapshot(), names.subList(1, names.size()));
   }
 
-  String id() {
-    return id;
-  }
-
-  boolean isRunning() {
-    return state == State.RUNNING;
-  }
-
   boolean changes(String namespace) {
     return !request.dryRun() && ClusterPath.parse(request.path()).namespace().equals(namespace);
   }
 
-  void start() {
-    thread.start();
-  }
-
-  void stop() {
-    thread.interrupt();
-  }
-
   synchronized Status status() {
     return new Status(
-        id,
+        id(),
         request,
         started,
-        state,
+        state(),
         safetySnapshot,
         Map.copyOf(counts),
         List.copyOf(changes),
-        problemCount,
-        List.copyOf(problems));
+        problemCount(),
+        problems());
   }
 
-  private void run() {
-    State outcome = State.FAILED;
-    try {
-      if (request.dryRun()) {
-        restore.dryRun(this);
-      } else {
-        restore.run(this);
-      }
-      outcome = State.FINISHED;
-    } catch (IOException e) {
-      if (thread.isInterrupted()) {
-        outcome = State.STOPPED;
-      } else {
-        addProblem(String.valueOf(e.getMessage()));
-      }
-    } finally {
-      state = outcome;
+  @Override
+  void execute() throws IOException {
+    if (request.dryRun()) {
+      restore.dryRun(this);
+    } else {
+      restore.run(this);
     }
   }
 
@@ -138,11 +98,5 @@ final class RestoreJob implements RestoreListener {
   @Override
   public void failed(String path, SkerryException cause) {
     addProblem(String.valueOf(cause.getMessage()));
-  }
-
-  private synchronized void addProblem(String message) {
-    if (problemCount++ < MAX_LISTED) {
-      problems.add(message);
-    }
   }
 }

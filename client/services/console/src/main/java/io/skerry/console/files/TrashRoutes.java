@@ -4,6 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.Trash;
 import io.skerry.client.TrashedFile;
+import io.skerry.client.VersionedName;
 import io.skerry.client.error.IoFailures;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
@@ -16,17 +17,38 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/// Lists, restores and purges the trash of a namespace.
+/// Lists, restores and purges what was deleted from a folder: the entries in the trash, followed by
+/// the names that have only file versions left.
 final class TrashRoutes {
   private static final int MAX_PROBLEMS = 20;
 
+  /// Starts a cursor that is a position among the versioned names, and not an ID in the trash.
+  private static final String VERSIONED = "v";
+
+  private static final Set<ErrorCode> NO_VERSIONS =
+      EnumSet.of(
+          ErrorCode.NOT_FOUND,
+          ErrorCode.NOT_A_DIRECTORY,
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.NOT_PERMITTED);
+
   /// @param retention zero if the trash is disabled
-  record Listing(Duration retention, Page<TrashedFile> page) {}
+  /// @param trashed deleted at or below the folder
+  /// @param versioned deleted from the folder itself, or renamed
+  record Listing(
+      Duration retention,
+      List<TrashedFile> trashed,
+      List<VersionedName> versioned,
+      Optional<String> next) {}
 
   /// @param target empty for the original location
   record Restore(String namespace, String id, String target) {}
@@ -39,7 +61,7 @@ final class TrashRoutes {
 
   record Purge(String namespace, String id) {}
 
-  record Empty(String namespace) {}
+  record Place(String path) {}
 
   private final Skerry skerry;
   private final Trash trash;
@@ -56,15 +78,49 @@ final class TrashRoutes {
     routes.action("/api/trash/purge", call -> purge(call.json(Purge.class)));
     routes.post(
         "/api/trash/empty",
-        call -> Map.of("deleted", trash.empty(root(call.json(Empty.class).namespace()).text())));
+        call -> Map.of("deleted", empty(ClusterPath.parse(call.json(Place.class).path()))));
+    routes.action(
+        "/api/trash/purge-versions",
+        call -> purgeVersions(ClusterPath.parse(call.json(Place.class).path()).text()));
   }
 
   private Listing list(Call call) throws SkerryException {
-    ClusterPath root = root(call.query("namespace"));
-    long cursor = call.optionalQuery("after").map(Long::parseLong).orElse(Long.MAX_VALUE);
-    return new Listing(
-        root.settings(skerry).get(NamespaceSetting.TRASH),
-        Page.of(olderThan(root, cursor), it -> Long.toString(it.id())));
+    ClusterPath folder = ClusterPath.of(call);
+    Duration retention = folder.settings(skerry).get(NamespaceSetting.TRASH);
+    String after = call.optionalQuery("after").orElse("");
+    boolean pastTrash = after.startsWith(VERSIONED);
+    long before = after.isEmpty() || pastTrash ? Long.MAX_VALUE : Long.parseLong(after);
+    Page<TrashedFile> trashed =
+        Page.of(pastTrash ? Stream.of() : olderThan(folder, before), it -> Long.toString(it.id()));
+    if (trashed.next().isPresent()) {
+      return new Listing(retention, trashed.entries(), List.of(), trashed.next());
+    }
+    Map<String, VersionedName> names = versionedNames(folder);
+    (after.isEmpty() ? trashed.entries().stream() : olderThan(folder, Long.MAX_VALUE))
+        .forEach(it -> names.remove(key(it.path(), it.status().isDirectory())));
+    long start = pastTrash ? Long.parseLong(after.substring(VERSIONED.length())) : 0;
+    Page<VersionedName> versioned =
+        Page.of(names.values().stream().skip(start), _ -> VERSIONED + (start + Page.SIZE));
+    return new Listing(retention, trashed.entries(), versioned.entries(), versioned.next());
+  }
+
+  private Map<String, VersionedName> versionedNames(ClusterPath folder) throws SkerryException {
+    Map<String, VersionedName> names = new LinkedHashMap<>();
+    try {
+      skerry.files().versions().listDirectory(folder.text()).stream()
+          .filter(VersionedName::deleted)
+          .forEach(it -> names.put(key(folder.child(it.name()).text(), it.directory()), it));
+    } catch (SkerryException e) {
+      if (!NO_VERSIONS.contains(e.errorCode())) {
+        throw e;
+      }
+    }
+    return names;
+  }
+
+  /// A name can have been both a file and a directory.
+  private static String key(String path, boolean directory) {
+    return directory ? path + "/" : path;
   }
 
   private FileStatus restore(Restore request) throws SkerryException {
@@ -100,9 +156,44 @@ final class TrashRoutes {
 
   private void purge(Purge request) throws SkerryException {
     TrashedFile file = find(request.namespace(), request.id());
-    if (trash.purge(file.namespace(), List.of(file)) == 0) {
+    if (purge(List.of(file)) == 0) {
       throw SkerryException.of(ErrorCode.PERMISSION_DENIED, file.path());
     }
+  }
+
+  private long empty(ClusterPath folder) throws SkerryException {
+    long deleted = 0;
+    List<TrashedFile> batch = olderThan(folder, Long.MAX_VALUE).limit(Page.SIZE).toList();
+    while (!batch.isEmpty()) {
+      deleted += purge(batch);
+      batch = olderThan(folder, batch.getLast().id()).limit(Page.SIZE).toList();
+    }
+    return deleted;
+  }
+
+  /// Also deletes the entries' versions, which would otherwise take their place in the listing.
+  private long purge(List<TrashedFile> entries) throws SkerryException {
+    long deleted = trash.purge(entries.getFirst().namespace(), entries);
+    for (TrashedFile entry : deleted == entries.size() ? entries : List.<TrashedFile>of()) {
+      try {
+        if (entry.parentExists()) {
+          purgeVersions(entry.path());
+        }
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.ALREADY_EXISTS && !NO_VERSIONS.contains(e.errorCode())) {
+          throw e;
+        }
+      }
+    }
+    return deleted;
+  }
+
+  private void purgeVersions(String path) throws SkerryException {
+    if (skerry.files().exists(path)) {
+      throw SkerryException.of(
+          ErrorCode.ALREADY_EXISTS, path, "the name is in use again, so its versions are kept");
+    }
+    var _ = skerry.files().versions().purge(path);
   }
 
   private TrashedFile find(String namespace, String id) throws SkerryException {
@@ -116,8 +207,8 @@ final class TrashRoutes {
                     ErrorCode.NOT_FOUND, "", "This item is no longer in the trash"));
   }
 
-  private Stream<TrashedFile> olderThan(ClusterPath root, long id) throws SkerryException {
-    return StreamSupport.stream(trash.list(root.text(), id).spliterator(), false);
+  private Stream<TrashedFile> olderThan(ClusterPath folder, long id) throws SkerryException {
+    return StreamSupport.stream(trash.list(folder.text(), id).spliterator(), false);
   }
 
   private static ClusterPath root(String namespace) {

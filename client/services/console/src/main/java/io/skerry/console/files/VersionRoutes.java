@@ -3,9 +3,7 @@ package io.skerry.console.files;
 import io.skerry.client.FileVersions;
 import io.skerry.client.Skerry;
 import io.skerry.client.VersionStatus;
-import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
-import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.settings.NamespaceSetting;
 import java.util.List;
@@ -28,7 +26,6 @@ final class VersionRoutes {
 
   void register(Routes routes) {
     routes.get("/api/versions", call -> history(ClusterPath.of(call)));
-    routes.get("/api/versions/deleted", this::deleted);
     routes.action(
         "/api/versions/restore",
         call -> {
@@ -40,15 +37,5 @@ final class VersionRoutes {
   private History history(ClusterPath path) throws SkerryException {
     return new History(
         path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0, versions.list(path.text()));
-  }
-
-  /// The cursor is a position, because a name can occur both as a file and as a directory.
-  private Page<VersionedName> deleted(Call call) throws SkerryException {
-    long start = call.optionalQuery("after").map(Long::parseLong).orElse(0L);
-    return Page.of(
-        versions.listDirectory(ClusterPath.of(call).text()).stream()
-            .filter(VersionedName::deleted)
-            .skip(start),
-        _ -> Long.toString(start + Page.SIZE));
   }
 }

@@ -14,26 +14,40 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
-/// Creates the namespace of S3 buckets on demand. Every user may create a bucket in it, and the
-/// sticky bit protects it from the others, as in `/tmp`. An existing namespace is never changed.
-final class BucketNamespaceCreator {
-  private static final int ROOT_MODE = 01777;
+/// Creates a namespace in which everybody is a writer, on demand. An existing namespace is never
+/// changed.
+final class OpenNamespaceCreator {
 
   private final HandlerDependencies shared;
+  private final String name;
+  private final int rootMode;
 
-  BucketNamespaceCreator(HandlerDependencies shared) {
+  private OpenNamespaceCreator(HandlerDependencies shared, String name, int rootMode) {
     this.shared = shared;
+    this.name = name;
+    this.rootMode = rootMode;
+  }
+
+  /// Every user may create a bucket, and the sticky bit protects it from the others, as in `/tmp`.
+  static OpenNamespaceCreator forBuckets(HandlerDependencies shared) {
+    return new OpenNamespaceCreator(shared, BucketNamespace.NAME, 01777);
+  }
+
+  /// A user can create only the home directory with that user's name.
+  static OpenNamespaceCreator forHomes(HandlerDependencies shared) {
+    return new OpenNamespaceCreator(shared, HomeNamespace.NAME, 0755);
   }
 
   /// @return whether the namespace exists; false until a storage node has joined, because the
   ///   replica count depends on whether the cluster is a single server
   boolean createIfMissing(GroupReplica root) {
     RootGroupSnapshot rows = shared.resolver().snapshot();
-    if (rows.namespace(BucketNamespace.NAME).isPresent()) {
+    if (rows.namespace(name).isPresent()) {
       return true;
     }
     long storageNodes = rows.nodes().stream().filter(it -> it.role() == Role.STORAGE).count();
@@ -47,10 +61,7 @@ final class BucketNamespaceCreator {
             : NamespaceSettings.EMPTY;
     try {
       shared.mutations().submitWithoutSession(root, Caller.SERVICE, command(rows, settings));
-      Audit.record(
-          RequestResolver.identity().principal(),
-          "CreateNamespace " + BucketNamespace.NAME,
-          "done");
+      Audit.record(RequestResolver.identity().principal(), "CreateNamespace " + name, "done");
     } catch (RpcException e) {
       if (e.code() != ErrorCode.ALREADY_EXISTS) {
         throw e;
@@ -62,10 +73,10 @@ final class BucketNamespaceCreator {
   private CreateNamespace command(RootGroupSnapshot rows, NamespaceSettings settings) {
     return new CreateNamespace(
         Caller.SERVICE,
-        BucketNamespace.NAME,
+        name,
         /* owner= */ "",
         /* group= */ "",
-        ROOT_MODE,
+        rootMode,
         /* blockBytes= */ 0,
         /* chunkBytes= */ 0,
         shared.keys().newNamespaceKey(rows.macSecrets(), rows.masterVersion()),

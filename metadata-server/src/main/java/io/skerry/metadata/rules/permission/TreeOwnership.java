@@ -6,40 +6,55 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
 import java.util.Optional;
 
-/// Protects the buckets that users create. Everybody is a writer in their namespace, but only in
-/// order to create buckets. In another user's bucket, a caller is like the member of a share, whose
-/// damage can be undone.
-public final class BucketOwnership {
-  private BucketOwnership() {}
+/// Protects buckets and home directories. Everybody is a writer in their namespaces, but only in
+/// order to create such a top-level directory. In another user's, a caller is like the member of a
+/// share, whose damage can be undone.
+public final class TreeOwnership {
+  private TreeOwnership() {}
 
-  /// Returns whether a live or deleted directory is in another user's bucket.
+  /// Returns whether a name in a directory is that of the caller's home directory, which the caller
+  /// may create without permission to write to the root. Nobody else can therefore take the name.
+  public static boolean isHome(StateReader state, Caller caller, Inode directory, Name name) {
+    return directory.id().equals(InodeId.ROOT)
+        && name.value().equals(caller.names().user(caller.uid()))
+        && state
+            .get(Namespace.key(directory.namespace()))
+            .filter(it -> it.name().equals(HomeNamespace.NAME))
+            .isPresent();
+  }
+
+  /// Returns whether a live or deleted directory is in another user's bucket or home directory.
   public static boolean isGuest(
       StateReader state, Caller caller, int namespace, InodeId directory) {
     return !caller.superuser()
         && !directory.equals(InodeId.ROOT)
         && state
             .get(Namespace.key(namespace))
-            .filter(it -> it.name().equals(BucketNamespace.NAME))
+            .filter(it -> List.of(BucketNamespace.NAME, HomeNamespace.NAME).contains(it.name()))
             .filter(it -> Permissions.userRole(caller, it) != NamespaceRole.OWNER)
             .isPresent()
-        && bucket(state, namespace, directory)
+        && top(state, namespace, directory)
             .filter(it -> it.ownership().uid() == caller.uid())
             .isEmpty();
   }
 
-  /// Refuses an irreversible deletion in another user's bucket.
+  /// Refuses an irreversible deletion by a guest.
   public static void requireMayPurge(
       StateReader state, Caller caller, int namespace, InodeId directory) throws RejectedException {
     if (isGuest(state, caller, namespace, directory)) {
-      throw Denials.denied("only the bucket's owner or an administrator may delete permanently");
+      throw Denials.denied(
+          "only the owner of the bucket or home directory, or an administrator, may delete permanently");
     }
   }
 
-  /// Refuses to move an entry out of another user's bucket, to where the caller could purge it.
+  /// Refuses a guest's move of an entry to where the guest could purge it.
   ///
   /// @throws RejectedException CROSS_NAMESPACE, which makes `mv` copy and delete instead
   public static void requireMayMove(StateReader state, Caller caller, InodeId from, Inode to)
@@ -47,17 +62,17 @@ public final class BucketOwnership {
     int namespace = to.namespace();
     if (!from.equals(to.id())
         && isGuest(state, caller, namespace, from)
-        && !bucket(state, namespace, from)
+        && !top(state, namespace, from)
             .map(Inode::id)
-            .equals(bucket(state, namespace, to.id()).map(Inode::id))) {
+            .equals(top(state, namespace, to.id()).map(Inode::id))) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
-          "Cannot move an entry out of another user's bucket; copy and delete it instead");
+          "Cannot move an entry out of another user's bucket or home directory; copy and delete it instead");
     }
   }
 
   /// Returns the top-level directory at or above a directory, if its path is known.
-  private static Optional<Inode> bucket(StateReader state, int namespace, InodeId directory) {
+  private static Optional<Inode> top(StateReader state, int namespace, InodeId directory) {
     HistoryPermissions locations = new HistoryPermissions(state, Caller.SERVICE);
     Optional<Inode> current = locations.present(namespace, directory);
     for (int depth = 0; depth < Permissions.MAX_DEPTH && current.isPresent(); depth++) {
