@@ -146,7 +146,7 @@ final class AccessRoutes {
     ClusterPath top = new ClusterPath(existing.names().stream().limit(2).toList());
     return new Access(
         (status.isDirectory() ? path : existing.parent()).text(),
-        isPermitted(() -> canWrite(user, status)),
+        !status.isHistory() && isPermitted(() -> canWrite(user, status)),
         (status.mode() & STICKY) == 0 || owns || user.role().equals(Optional.of(Role.ADMIN)),
         manage,
         status.isDirectory() && !status.isHistory() && (manage || (writer && owns)),

@@ -70,7 +70,8 @@ export function Meter({ value, max, label, tone }) {
 
 /**
  * A column is `{ title, cell(row), kind }`, where the optional `kind` is 'number' or 'actions'; one that is false is
- * omitted. With `stacked`, a phone shows each row as a list of titles and values.
+ * omitted, and the one that the rows are sorted by has an `order`. With `stacked`, a phone shows each row as a list of
+ * titles and values.
  */
 export function Table({ label, columns: all, rows, rowKey = (row) => row.name, empty, stacked }) {
   const columns = all.filter(Boolean);
@@ -80,8 +81,10 @@ export function Table({ label, columns: all, rows, rowKey = (row) => row.name, e
       <table class="table ${stacked ? 'stacked' : ''}" aria-label=${label}>
         <thead>
           <tr>
-            ${columns.map(({ title, kind }) => html`
-              <th scope="col" class=${kind}><span class=${kind === 'actions' ? 'sr-only' : ''}>${title}</span></th>`)}
+            ${columns.map(({ title, kind, order }) => html`
+              <th scope="col" class=${kind} aria-sort=${order}>
+                <span class=${kind === 'actions' ? 'sr-only' : ''}>${title}</span>
+              </th>`)}
           </tr>
         </thead>
         <tbody>

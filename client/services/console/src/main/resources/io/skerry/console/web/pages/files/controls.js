@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { download } from '../../lib/api.js';
-import { plural } from '../../lib/format.js';
+import { bytes, dateTime, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { navigate } from '../../lib/router.js';
 import { Button } from '../../ui/components.js';
@@ -13,10 +13,22 @@ export const downloadFile = (path, version) => download('/api/files/download', {
 export const RowAction = ({ icon, verb, name, onClick }) =>
   html`<${Button} small kind="ghost" icon=${icon} label="${verb} ${printable(name)}" onClick=${onClick} />`;
 
+const size = (entry) => (entry.type === 'regular' ? bytes(entry.size) : '–');
+
+/** Columns of a listing, with their sort keys. A phone shows the `Summary` below the name instead. */
+export const DETAIL_COLUMNS = [
+  { title: 'Size', sort: 'size', kind: 'number detail', cell: size },
+  { title: 'Modified', sort: 'time', kind: 'detail', cell: (entry) => dateTime(entry.mtime) },
+  { title: 'Owner', kind: 'detail', cell: (entry) => entry.owner },
+];
+
+export const Summary = ({ entry }) => html`
+  <div class="muted small phone-only">${entry.type === 'regular' && `${size(entry)} · `}${dateTime(entry.mtime)}</div>`;
+
 /** A select for the URL parameter `name`. The options are `[value, title]` pairs. */
 export const ParamSelect = ({ label, name, options, params }) => html`
   <select name=${name} aria-label=${label} value=${params[name] ?? ''}
-    onChange=${(event) => navigate('files', { ...params, [name]: event.target.value || null })}>
+    onChange=${(event) => navigate('files', { ...params, after: null, [name]: event.target.value || null })}>
     ${options.map(([value, title]) => html`<option value=${value}>${title}</option>`)}
   </select>`;
 

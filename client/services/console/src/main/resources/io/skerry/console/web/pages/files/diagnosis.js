@@ -1,6 +1,7 @@
 import { bytes } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
+import { seesCluster } from '../../lib/roles.js';
 import { Async, Card, Notice, Properties } from '../../ui/components.js';
 import { Activities, Problems } from '../cluster/health.js';
 
@@ -20,7 +21,9 @@ function Verdict({ diagnosis: { healthy, problems, details: { replicas: { down, 
       <${Notice} tone="warn" title="Some replicas are on nodes that are down">Down: ${down.join(', ')}. ${check}<//>`;
   }
   return problems.length === 0 && html`
-    <${Notice} tone="warn" title="The cluster is unhealthy">See the <a href="#/overview">overview</a>.<//>`;
+    <${Notice} tone="warn" title="The cluster is unhealthy">
+      ${seesCluster() ? html`See the <a href="#/overview">overview</a>.` : 'Ask an administrator.'}
+    <//>`;
 }
 
 function Findings({ diagnosis, diagnosis: { details: { namespace, inline, replicas } } }) {

@@ -5,6 +5,7 @@ import { Icon } from '../../ui/icons.js';
 import { downloadFile } from './controls.js';
 import { link } from './paths.js';
 import { Preview } from './preview.js';
+import { share } from './sharing.js';
 
 function permissions({ mode, hasAcl }) {
   const bits = parseInt(mode, 8);
@@ -12,7 +13,7 @@ function permissions({ mode, hasAcl }) {
   return html`<code>${letters} (${mode.padStart(4, '0')})</code>${hasAcl && ' with an ACL'}`;
 }
 
-export function FileView({ entry, place: { path, snapshot } }) {
+export function FileView({ entry, place: { path, snapshot }, can }) {
   const regular = entry.type === 'regular';
   const details = [
     ['Size', html`<span title=${plural(entry.size, 'byte')}>${bytes(entry.size)}</span>`],
@@ -25,7 +26,9 @@ export function FileView({ entry, place: { path, snapshot } }) {
   const actions = html`
     ${!snapshot && html`
       <a class="button small" href=${link(path, { view: 'history' })}><${Icon} name="clock" />Version history</a>
-      <a class="button small" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>`}
+      ${can.manage && html`
+        <a class="button small" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>`}
+      <${Button} small icon="users" onClick=${() => share(entry)}>Share<//>`}
     <${Button} small kind="primary" icon="download" onClick=${() => downloadFile(path)}>Download<//>`;
   return html`
     <div class="file-panes">

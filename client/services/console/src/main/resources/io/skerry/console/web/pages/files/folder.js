@@ -1,130 +1,139 @@
-import { useLayoutEffect, useRef } from 'preact/hooks';
-import { get, post } from '../../lib/api.js';
-import { bytes, dateTime, duration } from '../../lib/format.js';
+import { useLayoutEffect } from 'preact/hooks';
+import { session } from '../../lib/api.js';
+import { count } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
-import { navigate } from '../../lib/router.js';
-import { Async, Button, Card, Empty, Table } from '../../ui/components.js';
-import { confirm, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
+import { href, navigate } from '../../lib/router.js';
+import { Async, Badge, Button, Card, Empty, Notice, Table } from '../../ui/components.js';
 import { Icon } from '../../ui/icons.js';
-import { downloadFile, Pager, RowAction } from './controls.js';
-import { EntryName, Name, printable } from './names.js';
+import { createFolder, remove, rename } from './changes.js';
+import { DETAIL_COLUMNS, downloadFile, Pager, ParamSelect, RowAction, Summary } from './controls.js';
+import { downloadZip } from './download.js';
+import { relocate } from './move.js';
+import { EntryName, Name } from './names.js';
 import { link, locate } from './paths.js';
 import { previewRestore } from './restore.js';
+import { SearchForm, SearchResults } from './search.js';
+import { useSelection } from './selection.js';
 import { share } from './sharing.js';
 import { DropTarget, onUploaded, UploadButton } from './uploads.js';
 
-const isFolder = (entry) => entry.type === 'directory';
+const ORDERS = [
+  ['', 'Name, A to Z'],
+  ['-name', 'Name, Z to A'],
+  ['-time', 'Newest first'],
+  ['time', 'Oldest first'],
+  ['-size', 'Largest first'],
+  ['size', 'Smallest first'],
+];
 
-function createFolder(parent, reload) {
-  openDialog(html`
-    <${FormDialog} title="New folder" action="Create"
-      onSubmit=${({ name }) => post('/api/files/mkdir', { parent, name }).then(reload)}>
-      <${Field} label="Name" name="name" required />
-    <//>`);
-}
-
-function rename({ path, inode, name: oldName }, reload) {
-  async function submit({ name }) {
-    if (name !== oldName) await post('/api/files/rename', { path, inode, name }).finally(reload);
-  }
-  openDialog(html`
-    <${FormDialog} title=${html`Rename <${Name} text=${oldName} />`} action="Rename" onSubmit=${submit}>
-      <${Field} label="New name" name="name" initial=${oldName} required onFocus=${(event) => event.target.select()} />
-    <//>`);
-}
-
-function describeDeletion({ type }, { effect, retentionMillis: retention, versioned }) {
-  if (effect === 'unlink') return 'The file remains under its other hard links. This name does not go to the trash.';
-  const subjects = { directory: 'The folder and everything in it', 'symbolic-link': 'Only the link' };
-  const subject = subjects[type] ?? 'The file';
-  if (effect === 'trash') return `${subject} will move to the trash and stay there for up to ${duration(retention)}.`;
-  const recovery = versioned && type !== 'symbolic-link'
-    ? 'Content that has a file version can be recovered under “Deleted files” until that version expires.'
-    : 'Only an existing snapshot can bring it back.';
-  return `${subject} will be deleted. This namespace has no trash. ${recovery}`;
-}
-
-async function remove(entry, reload) {
-  const { path, inode, name } = entry;
-  const plan = await get('/api/files/deletion-plan', { path });
-  const trashed = plan.effect === 'trash';
-  confirm({
-    title: html`Delete <${Name} text=${name} />?`,
-    message: describeDeletion(entry, plan),
-    action: trashed ? 'Move to trash' : 'Delete',
-    async onConfirm() {
-      await post('/api/files/delete', { path, inode, effect: plan.effect }).finally(reload);
-      toast(trashed ? `Moved ${printable(name)} to the trash` : `Deleted ${printable(name)}`);
-    },
-  });
-}
-
-function Actions({ entry, snapshot, reload }) {
-  const { path, name } = entry;
-  const regular = entry.type === 'regular';
-  const action = (icon, verb, onClick) => html`<${RowAction} ...${{ icon, verb, name, onClick }} />`;
-  const download = regular && action('download', 'Download', () => downloadFile(path));
-  if (snapshot) return [download, action('restore', 'Restore', () => previewRestore(snapshot, locate(path).livePath))];
+/** Returns what the user can do with some entries of a folder. Rows offer the actions that have a `verb`. */
+function actionsFor(entries, { snapshot, can, done }) {
+  const one = entries.length === 1 && entries[0];
+  const file = one.type === 'regular';
+  const removable = can.write && entries.every(({ owner }) => can.removeAny || owner === session.get().user);
+  const action = (icon, title, verb, onClick) => ({ icon, title, verb, onClick });
   return [
-    download,
-    regular && action('clock', 'Version history of', () => navigate('files', { path, view: 'history' })),
-    action('users', 'Share', () => share(entry)),
-    action('edit', 'Rename', () => rename(entry, reload)),
-    action('trash', 'Delete', () => remove(entry, reload).catch(toastError)),
-  ];
+    action('download', 'Download', 'Download', () =>
+      (file ? downloadFile(one.path) : downloadZip(entries.map(({ path }) => path)))),
+    one && snapshot && can.manage &&
+      action('restore', 'Restore', 'Restore', () => previewRestore(snapshot, locate(one.path).livePath)),
+    file && !snapshot &&
+      action('clock', 'Versions', 'Version history of', () => navigate('files', { path: one.path, view: 'history' })),
+    (file || one.type === 'directory') && !snapshot && action('users', 'Share', 'Share', () => share(one, done)),
+    one && removable && action('edit', 'Rename', 'Rename', () => rename(one, done)),
+    removable && action('move', 'Move', null, () => relocate(entries, 'move', done)),
+    action('copy', 'Copy', null, () => relocate(entries, 'copy', done)),
+    removable && action('trash', 'Delete', 'Delete', () => remove(entries, done)),
+  ].filter(Boolean);
 }
 
-function Listing({ page, snapshot, params, reload }) {
-  const nameCell = ({ type, name, path, linkTarget: target }) => html`
-    <${EntryName} type=${type} name=${name} href=${link(path)}>
-      ${target && html`<div class="muted small">Link to <${Name} text=${target} /></div>`}
+const SelectionBar = ({ selection: { entries, clear }, context }) => entries.length > 0 && html`
+  <div class="card row selection-bar" role="toolbar" aria-label="Selection">
+    <${Button} kind="ghost" icon="close" label="Clear selection" onClick=${clear} />
+    <strong class="grow" aria-live="polite">${count(entries.length)} selected</strong>
+    <div class="row">
+      ${actionsFor(entries, context).map(({ icon, title, onClick }) =>
+        html`<${Button} key=${title} icon=${icon} onClick=${onClick}>${title}<//>`)}
+    </div>
+  </div>`;
+
+/** Makes the title of a column a link that sorts by it, or reverses the order. */
+function sortable(column, current, params) {
+  if (!column.sort) return column;
+  const order = { [column.sort]: 'ascending', [`-${column.sort}`]: 'descending' }[current];
+  const descending = order ? order === 'ascending' : column.sort !== 'name';
+  const target = href('files', { ...params, after: null, sort: (descending ? '-' : '') + column.sort });
+  return { ...column, order, title: html`<a href=${target}>${column.title}<${Icon} name="chevron" /></a>` };
+}
+
+function Listing({ page, params, selection, shared, context }) {
+  const nameCell = (entry) => html`
+    <${EntryName} type=${entry.type} name=${entry.name} href=${link(entry.path)}>
+      ${shared.has(entry.path) && html`<${Badge} tone="info">Shared<//>`}
+      ${entry.linkTarget && html`<div class="muted small">Link to <${Name} text=${entry.linkTarget} /></div>`}
+      <${Summary} entry=${entry} />
     <//>`;
+  const actionsCell = (entry) => actionsFor([entry], context)
+    .filter(({ verb }) => verb)
+    .map((action) => html`<${RowAction} key=${action.verb} ...${action} name=${entry.name} />`);
+  const current = params.sort ?? (page.sorted ? 'name' : '');
   const columns = [
-    { title: 'Name', cell: nameCell },
-    { title: 'Size', kind: 'number', cell: (entry) => (entry.type === 'regular' ? bytes(entry.size) : '–') },
-    { title: 'Modified', cell: (entry) => dateTime(entry.mtime) },
-    { title: 'Owner', cell: (entry) => entry.owner },
-    { title: 'Actions', kind: 'actions', cell: (entry) => html`<${Actions} ...${{ entry, snapshot, reload }} />` },
+    selection.column,
+    ...[{ title: 'Name', sort: 'name', kind: 'name', cell: nameCell }, ...DETAIL_COLUMNS]
+      .map((column) => sortable(column, current, params)),
+    { title: 'Actions', kind: 'actions', cell: actionsCell },
   ];
-  // Only a listing that fits on one page can depart from the server's order.
-  const rows = params.after || page.next ? page.entries : page.entries.toSorted((a, b) => isFolder(b) - isFolder(a));
-  const empty = params.prefix || params.after
-    ? html`<${Empty} icon="folder" title="No matching names">The filter is case-sensitive.<//>`
-    : html`<${Empty} icon="folder" title="This folder is empty">${!snapshot && 'Drop files here to upload them.'}<//>`;
-  return html`<div class="listing"><${Table} label="Files" columns=${columns} rows=${rows} empty=${empty} /></div>`;
+  const empty = html`
+    <${Empty} icon="folder" title=${params.after ? 'No more items' : 'This folder is empty'}>
+      ${context.can.write && 'Drop files or folders here to upload them.'}
+    <//>`;
+  return html`
+    ${!page.sorted && html`
+      <${Notice}>
+        This large folder is listed in character order, which is faster.
+        ${' '}<a href=${href('files', { ...params, after: null, sort: 'name' })}><u>Sort by name</u></a>
+      <//>`}
+    <div class="listing selectable" onKeyDown=${selection.onKeyDown}>
+      <${Table} label="Files" columns=${columns} rows=${page.entries} empty=${empty} />
+    </div>`;
 }
 
-function PrefixFilter({ path, prefix = '' }) {
-  // Not a controlled input, because the URL follows the keyboard with a delay.
-  const input = useRef();
-  useLayoutEffect(() => {
-    if (document.activeElement !== input.current) input.current.value = prefix;
-  }, [prefix]);
+/** `entry` is the folder's own status, without which it cannot be shared from here. */
+export function Folder({ entry, place: { path, snapshot }, params, can }) {
+  const { q: text, sort, after } = params;
+  const query = useQuery(text ? null : '/api/files/list', { path, sort, after });
+  const shares = useQuery(snapshot ? null : '/api/shares', { path });
+  const selection = useSelection(query.data?.entries ?? []);
+  function done() {
+    selection.clear();
+    query.reload();
+    shares.reload();
+  }
+  useLayoutEffect(() => onUploaded(path, query.reload), [path]);
+  const shared = new Set(shares.data?.filter(({ role }) => role !== 'none').map((it) => it.path));
+  const context = { snapshot, can, done };
+  const listing = (page) => html`<${Listing} ...${{ page, params, selection, shared, context }} />`;
   return html`
-    <input type="search" name="prefix" ref=${input} placeholder="Name starts with…" aria-label="Name starts with"
-      autocomplete="off" onInput=${() => location.replace(link(path, { prefix: input.current.value || null }))} />`;
-}
-
-export function Folder({ place: { path, snapshot }, params }) {
-  const query = useQuery('/api/files/list', { path, after: params.after, prefix: params.prefix });
-  const { reload } = query;
-  useLayoutEffect(() => onUploaded(path, reload), [path]);
-  return html`
-    <div class="row toolbar">
-      <${PrefixFilter} path=${path} prefix=${params.prefix} />
-      ${!snapshot && html`
+    <div class="row toolbar folder-tools">
+      <${SearchForm} params=${params} />
+      ${!text && html`
         <div class="row">
-          <${Button} kind="ghost" icon="refresh" label="Refresh" onClick=${reload} />
-          <a class="button ghost" href=${link(path, { view: 'deleted' })}><${Icon} name="clock" />Deleted files</a>
-          <a class="button ghost" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>
-          <${Button} icon="plus" onClick=${() => createFolder(path, reload)}>New folder<//>
-          <${UploadButton} path=${path} />
-          <${DropTarget} path=${path} />
+          <span class="phone-only"><${ParamSelect} label="Order" name="sort" options=${ORDERS} params=${params} /></span>
+          <${Button} kind="ghost" icon="refresh" label="Refresh" onClick=${done} />
+          ${can.manage && !snapshot && html`
+            <a class="button ghost" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>`}
+          ${entry && !snapshot && html`<${Button} icon="users" onClick=${() => share(entry, done)}>Share<//>`}
+          ${can.write && html`
+            <${Button} icon="plus" onClick=${() => createFolder(path, query.reload)}>New folder<//>
+            <${UploadButton} path=${path} />
+            <${DropTarget} path=${path} />`}
         </div>`}
     </div>
     <${Card} flush>
-      <${Async} query=${query}>${(page) => html`<${Listing} ...${{ page, snapshot, params, reload }} />`}<//>
-      <${Pager} page=${query.data} params=${params} />
-    <//>`;
+      ${text
+        ? html`<${SearchResults} key=${text} path=${path} text=${text} />`
+        : html`<${Async} query=${query}>${listing}<//><${Pager} page=${query.data} params=${params} />`}
+    <//>
+    ${!text && html`<${SelectionBar} selection=${selection} context=${context} />`}`;
 }

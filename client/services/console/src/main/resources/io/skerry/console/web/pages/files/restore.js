@@ -44,7 +44,7 @@ const Excerpt = ({ label, items, total }) => total > 0 && html`
     ${total > items.length && html`<li class="muted">and ${count(total - items.length)} more</li>`}
   </ul>`;
 
-const Problems = ({ job }) =>
+export const Problems = ({ job }) =>
   html`<${Excerpt} label="Problems" items=${job.problems.map(printable)} total=${job.problemCount} />`;
 
 export function RestoreStatus({ job }) {

@@ -35,7 +35,7 @@ function creator({ schedule, creator: principal }) {
   return schedule ? `${capitalize(schedule)} schedule` : principal.slice(principal.indexOf('/') + 1);
 }
 
-export function Snapshots({ place: { namespace, root, snapshots } }) {
+export function Snapshots({ place: { namespace, root, snapshots }, can }) {
   const query = useQuery('/api/snapshots', { namespace }, { every: POLL_MILLIS });
   const restores = useQuery('/api/restores', { namespace }, { every: POLL_MILLIS }).data ?? [];
   const nameCell = ({ name, path, lockedUntil }) => html`
@@ -44,23 +44,26 @@ export function Snapshots({ place: { namespace, root, snapshots } }) {
     <//>`;
   const actions = ({ name }) => html`
     <a class="button small" aria-label="Compare ${printable(name)}" href=${link(snapshots, { from: name })}>Compare</a>
-    <${Button} small label="Restore ${printable(name)}" onClick=${() => previewRestore(name, root)}>Restore<//>
-    <${RowAction} icon="trash" verb="Delete" name=${name} onClick=${() => remove(namespace, name, query.reload)} />`;
+    ${can.manage && html`
+      <${Button} small label="Restore ${printable(name)}" onClick=${() => previewRestore(name, root)}>Restore<//>
+      <${RowAction} icon="trash" verb="Delete" name=${name} onClick=${() => remove(namespace, name, query.reload)} />`}`;
   const columns = [
     { title: 'Name', cell: nameCell },
     { title: 'Created', cell: ({ created }) => html`<${Time} value=${created} />` },
     { title: 'Created by', cell: creator },
     { title: 'Actions', kind: 'actions', cell: actions },
   ];
-  const empty = html`<${Empty} icon="camera" title="No snapshots">Take one before a risky change.<//>`;
+  const empty = html`<${Empty} icon="camera" title="No snapshots">${can.manage && 'Take one before a risky change.'}<//>`;
   return html`
     <div class="row toolbar">
       <p class="muted">Read-only images of the whole namespace.</p>
-      <${Button} kind="primary" icon="camera" onClick=${() => create(namespace, query.reload)}>New snapshot<//>
+      ${can.manage && html`
+        <${Button} kind="primary" icon="camera" onClick=${() => create(namespace, query.reload)}>New snapshot<//>`}
     </div>
     <${Card} flush>
       <${Async} query=${query}>
-        ${(rows) => html`<div class="listing"><${Table} label="Snapshots" ...${{ columns, rows, empty }} /></div>`}
+        ${(rows) => html`
+          <div class="listing"><${Table} stacked label="Snapshots" ...${{ columns, rows, empty }} /></div>`}
       <//>
     <//>
     ${restores.length > 0 && html`<h2>Recent restores</h2>`}
@@ -98,7 +101,7 @@ function ChangeTable({ place: { root, snapshots }, params, comparison: { changes
       <${Notice}>Only ${count(changes.length)} changes are shown. <code>skerry snapshot diff</code> lists all.<//>`}
     ${incomplete && html`<${Notice} tone="warn">Changes in folders that you cannot list are not shown.<//>`}
     <div class="listing">
-      <${Table} label="Changes" columns=${columns} rows=${changes} rowKey=${({ kind, path }) => kind + path}
+      <${Table} stacked label="Changes" columns=${columns} rows=${changes} rowKey=${({ kind, path }) => kind + path}
         empty=${html`<${Empty} icon="ok" title="No changes" />`} />
     </div>`;
 }

@@ -6,12 +6,13 @@ import { Async, Button, Card, Empty, Table, Time } from '../../ui/components.js'
 import { confirm, Dialog, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
 import { Pager, RowAction } from './controls.js';
 import { EntryName, Name, printable } from './names.js';
-import { parentOf } from './paths.js';
+import { link, nameOf, parentOf } from './paths.js';
 
-const PURGE_NOTE = 'This cannot be undone. Snapshots and file versions keep their copies.';
+const PURGE_NOTE = 'This cannot be undone. Earlier versions are deleted too, unless the name is in use again. ' +
+  'Snapshots keep their copies.';
 const PERIODS = [['0', 'At any time'], ['3600', 'In the last hour'], ['86400', 'In the last day']];
 
-function restore(namespace, { id, status: file, parentExists }, reload) {
+function restore(folder, { namespace, id, status: file, parentExists }, reload) {
   async function submit({ target }) {
     const restored = await post('/api/trash/restore', { namespace, id, target }).finally(reload);
     toast(`Restored ${printable(restored.path)}`);
@@ -22,7 +23,7 @@ function restore(namespace, { id, status: file, parentExists }, reload) {
       <${Field} label="Restore as" name="target" initial=${suggestion} required />
     <//>`);
   if (!parentExists) {
-    askForTarget('Its folder was also deleted. Restore that first, or choose a path.', `/${namespace}/${file.name}`);
+    askForTarget('Its folder was also deleted. Restore that first, or choose a path.', `${folder}/${file.name}`);
     return;
   }
   submit({ target: '' }).catch((error) => {
@@ -51,78 +52,92 @@ function restoreFolder(initialPath, reload) {
     <//>`);
 }
 
-const purge = (namespace, { id, status: file }, reload) =>
+const purge = ({ name, path, trashed }, reload) =>
   confirm({
-    title: html`Permanently delete <${Name} text=${file.name} />?`,
+    title: html`Permanently delete <${Name} text=${name} />?`,
     message: PURGE_NOTE,
     action: 'Delete permanently',
-    onConfirm: () => post('/api/trash/purge', { namespace, id }).finally(reload),
+    onConfirm: () => (trashed
+      ? post('/api/trash/purge', { namespace: trashed.namespace, id: trashed.id })
+      : post('/api/trash/purge-versions', { path })).finally(reload),
   });
 
-const emptyTrash = (namespace, reload) =>
+const emptyTrash = (path, reload) =>
   confirm({
-    title: `Empty the trash of ${namespace}?`,
-    message: `Every item that you may delete will be deleted, including those of other users. ${PURGE_NOTE}`,
+    title: html`Empty the trash of <${Name} text=${path} />?`,
+    message: `Everything that was deleted from this folder and its subfolders will be lost, also if other users deleted
+      it. ${PURGE_NOTE}`,
     action: 'Empty trash',
-    typeName: namespace,
+    typeName: /^[\w.-]+$/.test(nameOf(path)) ? nameOf(path) : 'empty',
     async onConfirm() {
-      const { deleted } = await post('/api/trash/empty', { namespace }).finally(reload);
+      const { deleted } = await post('/api/trash/empty', { path }).finally(reload);
       toast(`Permanently deleted ${plural(deleted, 'item')}`);
     },
   });
 
-function Items({ namespace, listing: { retentionMillis, page }, reload }) {
-  const nameCell = ({ status: file }) => html`
-    <${EntryName} type=${file.type} name=${file.name}>
-      <div class="muted small">In <${Name} text=${parentOf(file.path)} /></div>
+/** Gives the entries in the trash and the names that have only versions one shape. */
+const itemsOf = (folder, { trashed, versioned }) => [
+  ...trashed.map((item) => ({ ...item.status, key: item.id, path: item.path, time: item.removedAt, trashed: item })),
+  ...versioned.map(({ name, directory, time }) =>
+    ({ key: `${name}/${directory}`, name, path: `${folder}/${name}`, type: directory ? 'directory' : 'regular', time })),
+];
+
+function Items({ folder, items, can, reload }) {
+  const versions = ({ path, type }) => link(path, { view: type === 'directory' ? 'trash' : 'history' });
+  const nameCell = (item) => html`
+    <${EntryName} type=${item.type} name=${item.name} href=${item.trashed ? null : versions(item)}>
+      <div class="muted small">
+        ${item.trashed ? html`In <${Name} text=${parentOf(item.path)} />` : 'Deleted or renamed; its versions remain'}
+      </div>
     <//>`;
-  const actions = (item) => html`
-    <${Button} small label="Restore ${printable(item.status.name)}" onClick=${() => restore(namespace, item, reload)}>
-      Restore
-    <//>
-    ${item.status.type === 'directory' && html`
-      <${RowAction} icon="folder" verb="Restore the contents of" name=${item.status.name}
-        onClick=${() => restoreFolder(item.status.path, reload)} />`}
-    <${RowAction} icon="trash" verb="Permanently delete" name=${item.status.name}
-      onClick=${() => purge(namespace, item, reload)} />`;
+  const actions = ({ name, type, path, trashed }) => html`
+    ${trashed
+      ? html`
+        <${Button} small label="Restore ${printable(name)}" onClick=${() => restore(folder, trashed, reload)}>Restore<//>`
+      : html`<a class="button small" aria-label="Versions of ${printable(name)}" href=${versions({ path, type })}>
+          Versions
+        </a>`}
+    ${trashed && type === 'directory' && html`
+      <${RowAction} icon="folder" verb="Restore the contents of" name=${name}
+        onClick=${() => restoreFolder(path, reload)} />`}
+    ${can.purge && (trashed || can.write) && html`
+      <${RowAction} icon="trash" verb="Permanently delete" name=${name}
+        onClick=${() => purge({ name, path, trashed }, reload)} />`}`;
   const columns = [
     { title: 'Name', cell: nameCell },
-    { title: 'Size', kind: 'number', cell: ({ status: file }) => (file.type === 'regular' ? bytes(file.size) : '–') },
-    { title: 'Deleted', cell: ({ removedAt }) => html`<${Time} value=${removedAt} />` },
-    { title: 'Deleted by', cell: ({ removedBy }) => removedBy },
+    { title: 'Size', kind: 'number', cell: (item) => (item.trashed && item.type === 'regular' ? bytes(item.size) : '–') },
+    { title: 'Deleted', cell: ({ time }) => html`<${Time} value=${time} />` },
+    { title: 'Deleted by', cell: ({ trashed }) => trashed?.removedBy ?? '–' },
     { title: 'Actions', kind: 'actions', cell: actions },
   ];
-  const empty = retentionMillis
-    ? html`<${Empty} icon="trash" title="Nothing in the trash">Deleted items that you may restore appear here.<//>`
-    : html`
-      <${Empty} icon="trash" title="The trash is disabled">
-        <p>An administrator can enable it under <a href="#/namespaces">Namespaces</a>.</p>
-      <//>`;
+  const empty = html`
+    <${Empty} icon="trash" title="Nothing in the trash">Deleted items that you may restore appear here.<//>`;
   return html`
     <div class="listing">
-      <${Table} label="Trash" columns=${columns} rows=${page.entries} rowKey=${({ id }) => id} empty=${empty} />
+      <${Table} stacked label="Trash" columns=${columns} rows=${items} rowKey=${({ key }) => key} empty=${empty} />
     </div>`;
 }
 
-export function Trash({ place: { namespace }, params }) {
-  const query = useQuery('/api/trash', { namespace, after: params.after });
+/** Shows what was deleted from a folder, whether the trash or the version history still has it. */
+export function Trash({ place: { path }, params, can }) {
+  const query = useQuery('/api/trash', { path, after: params.after });
   const { data, reload } = query;
-  const isEmpty = !data?.page.entries.length;
+  const items = data && itemsOf(path, data);
+  const retention = data?.retentionMillis
+    ? `Items deleted from this folder and below stay for up to ${duration(data.retentionMillis)}.`
+    : 'This namespace does not use the trash. Deleted files of this folder appear while they have versions.';
   return html`
-    ${data?.retentionMillis !== 0 && html`
+    ${data && html`
       <div class="row toolbar">
-        <p class="muted">
-          ${data && `Items stay for up to ${duration(data.retentionMillis)} and count toward the quota.`}
-        </p>
-        <div class="row">
-          <${Button} icon="folder" disabled=${isEmpty} onClick=${() => restoreFolder(`/${namespace}`, reload)}>
-            Restore a folder
-          <//>
-          <${Button} icon="trash" disabled=${isEmpty} onClick=${() => emptyTrash(namespace, reload)}>Empty trash<//>
-        </div>
+        <p class="muted">${retention}</p>
+        ${data.trashed.length > 0 && html`
+          <div class="row">
+            <${Button} icon="folder" onClick=${() => restoreFolder(path, reload)}>Restore a folder<//>
+            ${can.purge && html`<${Button} icon="trash" onClick=${() => emptyTrash(path, reload)}>Empty trash<//>`}
+          </div>`}
       </div>`}
     <${Card} flush>
-      <${Async} query=${query}>${(listing) => html`<${Items} ...${{ namespace, listing, reload }} />`}<//>
-      <${Pager} page=${data?.page} params=${params} />
+      <${Async} query=${query}>${() => html`<${Items} folder=${path} ...${{ items, can, reload }} />`}<//>
+      <${Pager} page=${data && { entries: items, next: data.next }} params=${params} />
     <//>`;
 }

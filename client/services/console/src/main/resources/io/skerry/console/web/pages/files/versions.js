@@ -2,10 +2,10 @@ import { post } from '../../lib/api.js';
 import { bytes, dateTime } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
-import { Async, Badge, Button, Card, Empty, Notice, Table, Time } from '../../ui/components.js';
+import { Async, Badge, Button, Card, Notice } from '../../ui/components.js';
 import { confirm, toast } from '../../ui/dialogs.js';
-import { downloadFile, Pager, ParamSelect, RowAction } from './controls.js';
-import { EntryName, Name } from './names.js';
+import { downloadFile, ParamSelect, RowAction } from './controls.js';
+import { Name } from './names.js';
 import { link } from './paths.js';
 import { isMedia, Preview } from './preview.js';
 import { Diff } from './text.js';
@@ -39,13 +39,13 @@ function VersionItem({ path, version, selected, onRestore }) {
       </a>
       ${current
         ? html`<${Badge} tone="ok">Current<//>`
-        : html`<${Button} small label="Restore version ${id}" onClick=${onRestore}>Restore<//>`}
+        : onRestore && html`<${Button} small label="Restore version ${id}" onClick=${onRestore}>Restore<//>`}
       <${RowAction} icon="download" verb="Download version" name=${id} onClick=${() => downloadFile(path, id)} />
     </li>`;
 }
 
 /** Shows the version `params.version`, by default the newest, compared with `params.base` or its predecessor. */
-export function History({ place: { path }, params }) {
+export function History({ place: { path }, params, can }) {
   const query = useQuery('/api/versions', { path });
   if (!query.data) return html`<${Card} flush><${Async} query=${query} /><//>`;
   const { enabled, versions } = query.data;
@@ -69,30 +69,8 @@ export function History({ place: { path }, params }) {
         <ul class="versions">
           ${versions.map((version) => html`
             <${VersionItem} key=${version.id} path=${path} version=${version} selected=${version.id === selected}
-              onRestore=${() => restore(path, version, query)} />`)}
+              onRestore=${can.write && (() => restore(path, version, query))} />`)}
         </ul>
       <//>
     </div>`;
-}
-
-export function DeletedFiles({ place: { path }, params }) {
-  const query = useQuery('/api/versions/deleted', { path, after: params.after });
-  const nameCell = ({ name, directory }) => html`
-    <${EntryName} icon=${directory ? 'folder' : 'file'} name=${name}
-      href=${link(`${path}/${name}`, { view: directory ? 'deleted' : 'history' })} />`;
-  const columns = [
-    { title: 'Name', cell: nameCell },
-    { title: 'Last changed', cell: ({ time }) => html`<${Time} value=${time} />` },
-  ];
-  const empty = html`<${Empty} icon="clock" title="No deleted files with versions">Try the trash or a snapshot.<//>`;
-  return html`
-    <${Card} flush title="Deleted files" description="Deleted or renamed files in this folder that still have versions."
-      actions=${html`<a class="button small" href=${link(path)}>Current files</a>`}>
-      <${Async} query=${query}>
-        ${({ entries }) => html`
-          <${Table} label="Deleted files" columns=${columns} rows=${entries} empty=${empty}
-            rowKey=${({ name, directory }) => `${name}/${directory}`} />`}
-      <//>
-      <${Pager} page=${query.data} params=${params} />
-    <//>`;
 }
