@@ -97,7 +97,7 @@ class BrowsingApiTest {
     mkdir(hana, "/home/hana", "team").ok();
     mkdir(hana, "/home/hana", "plan-secret").ok();
     mkdir(hana, team, "plan").ok();
-    share(hana, team, "user:nobody-at-all", "reader").expect(404);
+    share(hana, team, "user:nobody-at-all", "reader").expect(400);
     assertFalse(share(hana, team, "user:ivan", "reader").ok().get("openToEverybody").asBoolean());
 
     assertEquals(List.of(team), places(ivan).get("shared").findValuesAsText("path"));
