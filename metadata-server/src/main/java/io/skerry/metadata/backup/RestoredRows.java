@@ -99,6 +99,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
+      case ACTIVITY -> Optional.of(row);
       case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);

@@ -37,6 +37,7 @@ import io.skerry.metadata.model.session.Session;
 import io.skerry.proto.stored.AclEntryRow;
 import io.skerry.proto.stored.AclRow;
 import io.skerry.proto.stored.ActiveMasterKeyRow;
+import io.skerry.proto.stored.ActivityRow;
 import io.skerry.proto.stored.AllocationRow;
 import io.skerry.proto.stored.BackupPinsRow;
 import io.skerry.proto.stored.BackupRow;
@@ -193,6 +194,7 @@ final class RowDecoder {
       case MIRROR -> MirrorRows.link(MirrorRow.parseFrom(body));
       case IDENTITY_PROVIDER -> ProviderRows.provider(IdentityProviderRow.parseFrom(body));
       case PROVIDER_ACCOUNT -> ProviderRows.account(ProviderAccountRow.parseFrom(body));
+      case ACTIVITY -> ActivityRows.activity(ActivityRow.parseFrom(body));
       case SYNC_JOB -> SyncJobRows.job(SyncJobRow.parseFrom(body));
       case ISSUED_CREDENTIAL -> TokenRows.issued(IssuedCredentialRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
@@ -178,6 +179,7 @@ final class RowEncoder {
       case MIRROR -> MirrorRows.message((Mirror) row);
       case IDENTITY_PROVIDER -> ProviderRows.message((IdentityProvider) row);
       case PROVIDER_ACCOUNT -> ProviderRows.message((ProviderAccount) row);
+      case ACTIVITY -> ActivityRows.message((Activity) row);
       case SYNC_JOB -> SyncJobRows.message((SyncJob) row);
       case ISSUED_CREDENTIAL -> TokenRows.message((IssuedCredential) row);
       case JOB_PAUSE -> jobPause((JobPause) row);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,14 +27,16 @@ public final class RootGroupCache {
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
 
+  private static final Set<Table> NOT_IN_SNAPSHOT = Set.of(Table.SYNC_JOB, Table.ACTIVITY);
+
   private final GroupReplica root;
   private final InstantSource clock;
   private volatile @Nullable RootGroupSnapshot cached;
   private volatile long confirmedAtNanos;
   private volatile IndexRange unchanged = new IndexRange(-1, -1);
 
-  /// Consecutive log indexes whose states differ only in sync job reports. Reports are frequent and
-  /// not part of a snapshot, so they must not cause a reload.
+  /// Consecutive log indexes whose states differ only in sync job reports and activity. These are
+  /// frequent and not part of a snapshot, so they must not cause a reload.
   private record IndexRange(long first, long last) {
     boolean contains(long index) {
       return first <= index && index <= last;
@@ -49,7 +52,7 @@ public final class RootGroupCache {
 
   private void beforeApply(long index, List<EncodedChange> changes) {
     if (!changes.isEmpty()
-        && changes.stream().allMatch(change -> change.table() == Table.SYNC_JOB)) {
+        && changes.stream().allMatch(change -> NOT_IN_SNAPSHOT.contains(change.table()))) {
       IndexRange range = unchanged;
       unchanged = new IndexRange(range.last() == index - 1 ? range.first() : index - 1, index);
     }

@@ -253,27 +253,7 @@ public final class HealthCheck {
               Subject.of(Subject.Kind.METADATA_SERVERS),
               "metadata has one replica; add two metadata servers to survive the loss of one"));
     }
-    for (var namespace : snapshot.namespaces()) {
-      if (namespace.policy().replicas() == 1) {
-        warnings.add(
-            new HealthNotice(
-                NoticeCode.SINGLE_DATA_REPLICA,
-                Subject.namespace(namespace.name()),
-                "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
-                    .formatted(
-                        namespace.name(),
-                        namespace.name(),
-                        namespace.policy().sites().isUnconstrained()
-                            ? "replicas=3"
-                            : "sites=SITE=N,...")));
-      } else if (namespace.policy().minReplicas() == 1) {
-        warnings.add(
-            new HealthNotice(
-                NoticeCode.SINGLE_REPLICA_WRITES,
-                Subject.namespace(namespace.name()),
-                "namespace " + namespace.name() + " acknowledges writes after one replica"));
-      }
-    }
+    warnings.addAll(new SingleReplicaReport(snapshot.namespaces()).warnings());
     List<List<String>> voters = groups.all().stream().map(GroupReplica::voters).toList();
     warnings.addAll(new SiteLossReport(snapshot, voters).warnings());
     describeAsyncSites((_, site) -> site.warnings().stream()).forEach(warnings::add);

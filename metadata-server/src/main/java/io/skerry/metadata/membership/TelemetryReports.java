@@ -52,6 +52,7 @@ public final class TelemetryReports {
         .setPath(oneLine(disk.getPath()))
         .setCapacityBytes(disk.getCapacityBytes())
         .setFreeBytes(disk.getFreeBytes())
+        .setStoredBytes(disk.getStoredBytes())
         .setFailure(oneLine(disk.getFailure()))
         .build();
   }

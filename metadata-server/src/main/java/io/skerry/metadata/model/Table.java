@@ -86,6 +86,7 @@ public enum Table {
   UPLOAD_PART(101),
   DELETE_MARKER(102),
   PROVIDER_ACCOUNT(103),
+  ACTIVITY(104),
   IDENTITY_PROVIDER(105);
 
   private static final List<Table> ALL = List.of(values());

@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.model.chunk.Chunk;
@@ -115,14 +114,8 @@ public final class InlineRecovery {
             "the file's data is corrupt on the metadata servers that responded; start the others");
   }
 
-  /// Returns the service that gives this server's copies to the others.
-  public ServerServiceDefinition bindService() {
-    return new ServiceBuilder(PeerServiceGrpc.getServiceDescriptor())
-        .unary(PeerServiceGrpc.getReadInlineMethod(), this::serve)
-        .build();
-  }
-
-  private ReadInlineReply serve(ReadInlineRequest request) {
+  /// Gives this server's copy to another.
+  public ReadInlineReply serve(ReadInlineRequest request) {
     GroupReplica replica =
         groups.group(request.getGroup()).orElseThrow(RpcException::bootstrapping);
     return replica.readApplied(

@@ -55,6 +55,7 @@ import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RpcDemultiplexer;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.BackupSource;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
@@ -64,6 +65,8 @@ import io.skerry.metadata.rpc.admin.ServerDescriber;
 import io.skerry.metadata.rpc.admin.StoreHandlers;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.audit.AuditHandlers;
+import io.skerry.metadata.rpc.audit.AuditLog;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.ClientIdInterceptor;
@@ -84,6 +87,8 @@ import io.skerry.metadata.rpc.fs.ShareHandlers;
 import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.fs.VersionHandlers;
+import io.skerry.metadata.rpc.identity.ActivityCalls;
+import io.skerry.metadata.rpc.identity.ActivityTracker;
 import io.skerry.metadata.rpc.identity.CredentialHandlers;
 import io.skerry.metadata.rpc.identity.EnrollmentCalls;
 import io.skerry.metadata.rpc.identity.GatewayHandlers;
@@ -102,6 +107,7 @@ import io.skerry.proto.health.DataProtection;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.rpc.PeerServiceGrpc;
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreRegistry;
 import io.skerry.store.StoreSetup;
@@ -124,6 +130,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,6 +159,8 @@ public final class MetadataServer implements AutoCloseable {
   private final InstantSource clock;
   private final RemovalMarker removalMarker;
   private final StoreRegistry stores;
+  private final AuditLog auditLog;
+  private final ActivityTracker activity;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
   private Optional<HealthCheck> healthCheck = Optional.empty();
@@ -159,6 +169,8 @@ public final class MetadataServer implements AutoCloseable {
     this.config = config;
     this.clock = clock;
     this.removalMarker = new RemovalMarker(config);
+    this.auditLog = new AuditLog(config.dataDir().resolve("audit"), config.node(), clock);
+    this.activity = new ActivityTracker(clock);
     this.stores =
         register(new StoreRegistry(config.cluster(), Role.METADATA, config.storeCredentials()));
     LimitReporter reporter = new LimitReporter(register(serverMetrics));
@@ -241,7 +253,8 @@ public final class MetadataServer implements AutoCloseable {
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     var leader = leader(clusterView, state, fatal);
-    register(services).open(handlers(shared, clusterView, leader, backups, provider));
+    var local = handlers(shared, clusterView, leader, backups, provider);
+    register(services).open(withPeerHandlers(local, shared, transport));
     startJoinPort(ports, shared, servers);
     new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
     var metrics = new Metrics(serverMetrics, groups, state.antiEntropy(), issuer, reconcilers);
@@ -262,7 +275,7 @@ public final class MetadataServer implements AutoCloseable {
         List.of(
             rpcMetrics,
             new AdmissionControl(MAX_JOIN_CALLS, MAX_JOIN_CALLS, (_, _) -> {}),
-            new RemoteAddressInterceptor());
+            new RemoteAddressInterceptor(auditLog));
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
@@ -310,7 +323,7 @@ public final class MetadataServer implements AutoCloseable {
   private List<ServerInterceptor> interceptors(MutualTls tls) {
     AuthorizationInterceptor roles = new AuthorizationInterceptor(config.cluster());
     return List.of(
-        new Audit(config.audit()),
+        new Audit(config.audit(), auditLog),
         roles,
         new TrustInterceptor(tls),
         new TrustAnnouncer(tls),
@@ -319,7 +332,8 @@ public final class MetadataServer implements AutoCloseable {
         peerInterceptor,
         new ImpersonationInterceptor(),
         new ClientIdInterceptor(),
-        new RemoteAddressInterceptor());
+        new RemoteAddressInterceptor(auditLog),
+        activity);
   }
 
   private List<ServerServiceDefinition> handlers(
@@ -341,7 +355,6 @@ public final class MetadataServer implements AutoCloseable {
         new VersionHandlers(shared).bindService(),
         new ObjectHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
-        shared.inline().bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
         new CredentialHandlers(shared, clusterView.servers()).bindService(),
@@ -353,6 +366,23 @@ public final class MetadataServer implements AutoCloseable {
         new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
         new MembershipHandlers(shared, leader).bindService());
+  }
+
+  /// Adds the services that involve the other metadata servers, and starts reporting activity.
+  private List<ServerServiceDefinition> withPeerHandlers(
+      List<ServerServiceDefinition> others, HandlerDependencies shared, RaftTransport transport) {
+    Function<String, Channel> channels = address -> transport.peer(config.dialAddress(address));
+    var audit = new AuditHandlers(shared.resolver(), auditLog, channels);
+    var reports = new ActivityCalls(shared, channels);
+    register(new PeriodicTaskRunner(1))
+        .every(ActivityTracker.REPORT_INTERVAL, "activity", () -> activity.report(reports::send));
+    ServerServiceDefinition peers =
+        new ServiceBuilder(PeerServiceGrpc.getServiceDescriptor())
+            .unary(PeerServiceGrpc.getReadInlineMethod(), shared.inline()::serve)
+            .unary(PeerServiceGrpc.getReadAuditMethod(), audit::read)
+            .unary(PeerServiceGrpc.getRecordActivityMethod(), reports::store)
+            .build();
+    return Stream.concat(others.stream(), Stream.of(peers, audit.bindService())).toList();
   }
 
   private StoreSetup storeSetup() {
@@ -375,6 +405,7 @@ public final class MetadataServer implements AutoCloseable {
     new BootstrapMarkers(config).requireData();
     register(DataLock.acquire(config.dataDir()));
     removalMarker.requireAbsent();
+    register(auditLog).open();
     return register(new StatusPort(config.statusListen()));
   }
 

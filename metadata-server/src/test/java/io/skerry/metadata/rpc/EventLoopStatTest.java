@@ -19,6 +19,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.audit.AuditLog;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
@@ -26,6 +27,8 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -210,7 +213,7 @@ final class EventLoopStatTest {
     eventLoop.run(
         () -> {
           ServerCall.Listener<StatRequest> listener =
-              new Audit(level)
+              new Audit(level, new AuditLog(Path.of("never-opened"), "m1", InstantSource.system()))
                   .interceptCall(call, new Metadata(), ServerCalls.asyncUnaryCall(stat));
           listener.onMessage(StatRequest.getDefaultInstance());
           listener.onHalfClose();

@@ -54,7 +54,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       StoreResources resources) {}
 
   /// The state of one configured disk. An offline disk has a failure and no space.
-  public record Status(Path directory, DiskSpace space, Optional<String> failure) {}
+  public record Status(
+      Path directory, DiskSpace space, long storedBytes, Optional<String> failure) {}
 
   private DiskSet(List<Disk> disks, Map<Path, String> openErrors, long timeoutSeconds) {
     this.disks = List.copyOf(disks);
@@ -147,11 +148,13 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     List<Status> all = new ArrayList<>();
     for (Disk disk : disks) {
       Optional<String> failure = disk.store().failure();
+      Path directory = disk.data().directory();
       all.add(
-          new Status(
-              disk.data().directory(), failure.isEmpty() ? disk.space().get() : none, failure));
+          failure.isEmpty()
+              ? new Status(directory, disk.space().get(), disk.store().bytes(), failure)
+              : new Status(directory, none, 0, failure));
     }
-    openErrors.forEach((path, reason) -> all.add(new Status(path, none, Optional.of(reason))));
+    openErrors.forEach((path, reason) -> all.add(new Status(path, none, 0, Optional.of(reason))));
     all.sort(Comparator.comparing(Status::directory));
     return all;
   }

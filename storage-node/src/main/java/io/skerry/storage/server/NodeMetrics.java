@@ -32,6 +32,7 @@ final class NodeMetrics {
           .setPath(disk.directory().toAbsolutePath().normalize().toString())
           .setCapacityBytes(disk.space().capacityBytes())
           .setFreeBytes(disk.space().freeBytes())
+          .setStoredBytes(disk.storedBytes())
           .setFailure(disk.failure().orElse(""));
     }
     return report.build();

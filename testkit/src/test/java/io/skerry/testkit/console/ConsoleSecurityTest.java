@@ -45,7 +45,7 @@ class ConsoleSecurityTest {
   @Test
   void everyEndpointNeedsSession() throws IOException {
     String loginToken = console.console().newLoginUrl().getFragment().split("=", -1)[1];
-    assertTrue(console.console().endpoints().contains("POST /api/users/token"));
+    assertTrue(console.console().endpoints().contains("POST /api/users/invite"));
     console.post("/api/logout", Map.of()).ok();
     for (String endpoint : console.console().endpoints()) {
       String[] route = endpoint.split(" ", -1);
@@ -182,7 +182,9 @@ class ConsoleSecurityTest {
       }
       assertFalse(operator.get("/api/namespaces/usage").ok().isEmpty());
       operator
-          .post("/api/users/token", Map.of("name", "console-operator", "role", "admin"))
+          .post(
+              "/api/users/invite",
+              Map.of("name", "console-operator", "groups", List.of(), "role", "admin"))
           .expect(403);
     }
   }

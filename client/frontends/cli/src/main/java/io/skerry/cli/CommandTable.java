@@ -1,5 +1,6 @@
 package io.skerry.cli;
 
+import io.skerry.cli.admin.AuditCommand;
 import io.skerry.cli.admin.ExplainCommand;
 import io.skerry.cli.admin.FsckCommand;
 import io.skerry.cli.admin.HealthCommand;
@@ -149,6 +150,7 @@ final class CommandTable {
                   new Entry("console", ConsoleCommand::new),
                   new Entry("health", HealthCommand::new),
                   new Entry("explain", ExplainCommand::new),
+                  new Entry("audit", AuditCommand::new),
                   new Entry("node", NodeCommand::new),
                   new Entry("job", JobCommand::new),
                   new Entry("fsck", FsckCommand::new),

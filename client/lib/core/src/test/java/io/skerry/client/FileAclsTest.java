@@ -31,6 +31,7 @@ final class FileAclsTest {
         List.of(groups),
         Role.parse(role),
         Optional.empty(),
+        Optional.empty(),
         List.of(),
         Optional.empty());
   }

@@ -84,6 +84,7 @@ class JsonTest {
             Role.USER,
             "",
             Instant.EPOCH,
+            Optional.empty(),
             Optional.of(Instant.EPOCH),
             TokenScope.FULL,
             "",

@@ -66,6 +66,7 @@ public final class FakeNamespace {
             List.of(),
             Optional.of(Role.ADMIN),
             Optional.empty(),
+            Optional.empty(),
             List.of(),
             Optional.empty());
     ClusterAdmin cluster = fake(ClusterAdmin.class, Map.of("whoAmI", args -> caller));

@@ -4,6 +4,8 @@ import io.skerry.client.ConsoleGateway;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
+import io.skerry.console.api.AccountRoutes;
+import io.skerry.console.api.AuditRoutes;
 import io.skerry.console.api.NamespaceRoutes;
 import io.skerry.console.api.NodeRoutes;
 import io.skerry.console.api.OverviewRoutes;
@@ -33,6 +35,8 @@ final class ClientApi implements AutoCloseable {
     new SyncRoutes(skerry).register(routes);
     new NamespaceRoutes(skerry).register(routes);
     new UserRoutes(skerry).register(routes);
+    new AccountRoutes(skerry).register(routes);
+    new AuditRoutes(skerry).register(routes);
     files = new FileRoutes(visitor.personalClient());
     files.register(routes);
   }

@@ -120,6 +120,7 @@ final class FakeSide {
             List.of(),
             Optional.of(io.skerry.proto.types.Role.ADMIN),
             Optional.empty(),
+            Optional.empty(),
             List.of(),
             Optional.empty());
     ClusterAdmin cluster =

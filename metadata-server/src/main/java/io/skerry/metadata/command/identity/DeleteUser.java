@@ -8,6 +8,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
@@ -51,6 +52,7 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
     ProviderAccounts.of(state, name)
         .map(it -> new ProviderAccount(it.person(), "", it.standing(), List.of(), it.lease()))
         .ifPresent(state::put);
+    state.scanAll(Activity.of(name)).forEach(row -> state.delete(row.key()));
     state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
     Grants.requireRemainingOwners(state, List.of(user));
     Grants.update(state, roles -> roles.without(Share.Grantee.user(user.uid())));

@@ -168,9 +168,13 @@ public record Credential(
     return RowRange.all(Table.CREDENTIAL);
   }
 
-  /// A gateway may have the same name as a user.
+  /// Returns a user's name, or `gateway/NAME`, since a gateway may have the same name as a user.
+  public static String holder(Role role, String name) {
+    return role == Role.GATEWAY ? role.label() + '/' + name : name;
+  }
+
   private static KeyBytes prefix(CredentialKind kind, Role role, String name) {
-    String holder = role == Role.GATEWAY ? role.label() + '/' + name : name;
+    String holder = holder(role, name);
     return new KeyBytes().int8(kind.number()).raw(holder.getBytes(StandardCharsets.UTF_8)).int8(0);
   }
 

@@ -27,6 +27,7 @@ import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.identity.ActivityCalls;
 import io.skerry.metadata.rpc.identity.JoinTokenIssuer;
 import io.skerry.metadata.rpc.identity.MirrorIdentityCalls;
 import io.skerry.metadata.rpc.identity.UserCertificates;
@@ -44,6 +45,7 @@ import io.skerry.proto.rpc.GroupReply;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.ListJobsReply;
 import io.skerry.proto.rpc.ListServersReply;
+import io.skerry.proto.rpc.ListUsersReply;
 import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
@@ -110,7 +112,7 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getDescribeClusterMethod(), query(this::describeCluster))
         .unary(ClusterServiceGrpc.getHealthMethod(), query(_ -> health()))
         .unary(ClusterServiceGrpc.getListNamespacesMethod(), query(_ -> namespaces.list()))
-        .unary(ClusterServiceGrpc.getListUsersMethod(), query(ClusterReplies::users))
+        .unary(ClusterServiceGrpc.getListUsersMethod(), query(this::listUsers))
         .unary(ClusterServiceGrpc.getListGroupsMethod(), query(ClusterReplies::groups))
         .unary(ClusterServiceGrpc.getWhoAmIMethod(), query(this::whoAmI))
         .unary(ClusterServiceGrpc.getRenewCertificateMethod(), certificates::renew)
@@ -157,6 +159,14 @@ public final class ClusterHandlers implements BindableService {
     return RequestResolver.identity().role() == Role.ADMIN || RequestResolver.isOperator()
         ? ClusterReplies.withTelemetry(reply, status.heartbeats().telemetry())
         : reply;
+  }
+
+  private ListUsersReply listUsers(RootGroupSnapshot rows) {
+    ListUsersReply users = ClusterReplies.users(rows);
+    return RequestResolver.identity().role() == Role.ADMIN || RequestResolver.isOperator()
+        ? calls.scan(
+            resolver.root(), view -> ActivityCalls.describe(view, users, mutations.nowMillis()))
+        : users;
   }
 
   private HealthReply health() {

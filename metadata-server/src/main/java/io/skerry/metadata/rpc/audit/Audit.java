@@ -14,6 +14,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.rpc.ApplyBatchReply;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.AuditRecordInfo;
 import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
@@ -23,9 +24,11 @@ import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.rpc.VersionServiceGrpc;
+import io.skerry.proto.types.AuditOutcome;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.PeerCertificate;
@@ -40,9 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Writes the audit log. As the outermost interceptor, it records every denied call and, depending
-/// on the [AuditLevel], file operations. Handlers record administrative changes through
-/// [#recordChange].
+/// Writes audit records to the log output and to the [AuditLog]. As the outermost interceptor, it
+/// records every denied call and, depending on the [AuditLevel], file operations. Handlers record
+/// administrative changes through [#recordChange].
 public final class Audit implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
 
@@ -59,40 +62,71 @@ public final class Audit implements ServerInterceptor {
           FeedServiceGrpc.SERVICE_NAME);
 
   private final AuditLevel level;
+  private final AuditLog log;
 
-  public Audit(AuditLevel level) {
+  public Audit(AuditLevel level, AuditLog log) {
     this.level = level;
+    this.log = log;
   }
 
   /// Writes one audit record.
   ///
   /// @param action the method and its arguments; must not contain secrets
+  /// @param result starts with `done`, with `denied` or `refused`, or else describes a failure
   public static void record(String principal, String action, String remoteAddress, String result) {
-    event(
-            principal,
-            action,
-            remoteAddress,
-            result,
-            Optional.ofNullable(PeerCertificate.CURRENT.get()))
-        .log("audit");
+    Optional<PeerCertificate> certificate = Optional.ofNullable(PeerCertificate.CURRENT.get());
+    AuditRecordInfo.Builder record = log(principal, action, remoteAddress, result, certificate);
+    RemoteAddressInterceptor.log().ifPresent(it -> it.append(category(record, false), record));
   }
 
-  private static LoggingEventBuilder event(
+  /// Writes a record to the server's log output, and returns it.
+  private static AuditRecordInfo.Builder log(
       String principal,
       String action,
       String remoteAddress,
       String result,
       Optional<PeerCertificate> certificate) {
+    Optional<String> credential =
+        certificate
+            .flatMap(PeerCertificate::credential)
+            .map(it -> it.kind().label() + '/' + it.id());
     LoggingEventBuilder event =
         LOG.atInfo()
             .addKeyValue("principal", principal)
             .addKeyValue("action", action)
             .addKeyValue("remoteAddress", remoteAddress)
             .addKeyValue("result", result);
-    return certificate
-        .flatMap(PeerCertificate::credential)
-        .map(it -> event.addKeyValue("credential", it.kind().label() + '/' + it.id()))
-        .orElse(event);
+    credential.map(it -> event.addKeyValue("credential", it)).orElse(event).log("audit");
+    return AuditRecordInfo.newBuilder()
+        .setPrincipal(principal)
+        .setCredential(credential.orElse(""))
+        .setAddress(remoteAddress.substring(remoteAddress.indexOf('/') + 1))
+        .setAction(action)
+        .setOutcome(WireEnum.AUDIT_OUTCOME.encode(outcome(result)))
+        .setResult(result);
+  }
+
+  private static AuditOutcome outcome(String result) {
+    if (result.startsWith("done")) {
+      return AuditOutcome.DONE;
+    }
+    return result.startsWith("denied") || result.startsWith("refused")
+        ? AuditOutcome.DENIED
+        : AuditOutcome.FAILED;
+  }
+
+  private static AuditLog.Category category(AuditRecordInfo.Builder record, boolean onFiles) {
+    AuditOutcome outcome = WireEnum.AUDIT_OUTCOME.decode(record.getOutcome());
+    if (outcome == AuditOutcome.DENIED) {
+      return AuditLog.Category.REFUSED;
+    }
+    if (onFiles || record.getPrincipal().startsWith(Role.GATEWAY.label() + '/')) {
+      return AuditLog.Category.ACCESS;
+    }
+    if (record.getPrincipal().startsWith(Role.ADMIN.label() + '/')) {
+      return AuditLog.Category.ADMIN;
+    }
+    return outcome == AuditOutcome.DONE ? AuditLog.Category.USER : AuditLog.Category.REFUSED;
   }
 
   /// Writes one audit record with the remote address of the current call.
@@ -120,7 +154,7 @@ public final class Audit implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    AuditedCall<A, B> audited = new AuditedCall<>(call, caller(call) + impersonation(headers));
+    AuditedCall<A, B> audited = new AuditedCall<>(call, caller(call) + impersonation(headers), log);
     ServerCall.Listener<A> listener = next.startCall(audited, headers);
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
     boolean administrative = service.equals(SnapshotServiceGrpc.SERVICE_NAME);
@@ -157,13 +191,14 @@ public final class Audit implements ServerInterceptor {
 
   private static String caller(ServerCall<?, ?> call) {
     return PeerCertificate.of(call.getAttributes())
-        .map(it -> it.identity().map(PeerIdentity::uri).orElse("unknown certificate"))
+        .map(it -> it.identity().map(PeerIdentity::principal).orElse("unknown certificate"))
         .orElse("anonymous");
   }
 
   /// Records the result of a call when it is closed.
   private static final class AuditedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final String principal;
+    private final AuditLog log;
     private final AtomicBoolean written = new AtomicBoolean();
 
     /// Not empty if the call is audited regardless of its result. Each gets its own record.
@@ -172,8 +207,9 @@ public final class Audit implements ServerInterceptor {
     private volatile List<BatchResult> batchResults = List.of();
     private volatile String successResult = "done";
 
-    AuditedCall(ServerCall<A, B> call, String principal) {
+    AuditedCall(ServerCall<A, B> call, String principal, AuditLog log) {
       super(call);
+      this.log = log;
       this.principal = principal;
     }
 
@@ -236,7 +272,11 @@ public final class Audit implements ServerInterceptor {
       String method = getMethodDescriptor().getFullMethodName();
       String action = subject < subjects.size() ? method + ' ' + subjects.get(subject) : method;
       String address = RemoteAddressInterceptor.of(delegate());
-      event(principal, action, address, result, PeerCertificate.of(getAttributes())).log("audit");
+      var record = log(principal, action, address, result, PeerCertificate.of(getAttributes()));
+      String service = String.valueOf(getMethodDescriptor().getServiceName());
+      // The package and the service tell a reader nothing.
+      record.setAction(action.substring(service.length() + 1));
+      log.append(category(record, FILE_SERVICES.contains(service)), record);
     }
 
     private static boolean isDenied(Status status) {

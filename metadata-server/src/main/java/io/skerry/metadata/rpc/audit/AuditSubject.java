@@ -73,7 +73,7 @@ final class AuditSubject {
       values.stream()
           .limit(MAX_VALUES)
           .flatMap(value -> text(name, value).stream())
-          .forEach(text -> pairs.add(name + '=' + truncate(text)));
+          .forEach(text -> pairs.add(name + '=' + truncate(text, MAX_CHARACTERS)));
     }
     return String.join(" ", pairs);
   }
@@ -95,9 +95,9 @@ final class AuditSubject {
     };
   }
 
-  private static String truncate(String text) {
-    int half = MAX_CHARACTERS / 2;
-    return text.length() <= MAX_CHARACTERS
+  static String truncate(String text, int maxCharacters) {
+    int half = maxCharacters / 2;
+    return text.length() <= maxCharacters
         ? text
         : text.substring(0, half) + "#..." + text.substring(text.length() - half);
   }

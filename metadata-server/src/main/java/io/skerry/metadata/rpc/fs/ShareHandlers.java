@@ -103,13 +103,23 @@ public final class ShareHandlers implements BindableService {
             grantee(ref),
             role,
             directory);
+    Namespace namespace = location.namespace();
+    String path =
+        calls
+            .scan(
+                location.replica(),
+                view ->
+                    Ancestry.of(view.forHistory(), namespace.id(), directory.id(), Share.MAX_DEPTH))
+            .map(it -> it.path(namespace))
+            .orElse('/' + namespace.name());
+    // The path comes last, so that its names cannot pass for arguments.
     return Audit.recordChange(
-        "SetShare %s inode=%d %s %s"
+        "SetShare %s %s inode=%d %s"
             .formatted(
-                location.namespace().name(),
-                directory.id().value(),
                 caller.names().of(grantee(ref)),
-                role.map(NamespaceRole::toString).orElse("deleted")),
+                role.map(NamespaceRole::toString).orElse("deleted"),
+                directory.id().value(),
+                path),
         () -> mutations.submit(root, caller, request.getId(), command).toReply());
   }
 

@@ -7,6 +7,7 @@ import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
@@ -26,6 +27,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
@@ -256,9 +258,16 @@ public final class CredentialHandlers implements BindableService {
             .filter(row -> row.isValidAt(now) && isVisible(row))
             .toList();
     return ListCredentialsReply.newBuilder()
-        .addAllCredentials(found.stream().limit(PAGE_SIZE).map(this::info).toList())
+        .addAllCredentials(
+            calls.scan(
+                root, view -> found.stream().limit(PAGE_SIZE).map(it -> listed(view, it)).toList()))
         .setMore(found.size() > PAGE_SIZE)
         .build();
+  }
+
+  private CredentialInfo listed(StateReader state, Credential row) {
+    long lastActive = state.get(Activity.keyOf(row)).map(Activity::atMillis).orElse(0L);
+    return info(row).toBuilder().setLastActiveMillis(lastActive).build();
   }
 
   private static RowRange<Credential> after(
@@ -289,6 +298,10 @@ public final class CredentialHandlers implements BindableService {
             .findFirst();
     RevokeCredentialReply reply =
         target.map(it -> report(root, it)).orElse(RevokeCredentialReply.getDefaultInstance());
+    if (request.getDryRun()) {
+      var _ = target.orElseThrow(() -> RpcException.notFound("no such " + kind.noun() + ": " + id));
+      return reply;
+    }
     // Submit even without a target: this may be the retry of a request that succeeded.
     mutations.submit(
         root,

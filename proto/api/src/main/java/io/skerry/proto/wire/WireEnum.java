@@ -5,6 +5,7 @@ import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.WireAccountState;
 import io.skerry.proto.rpc.WireAdminState;
+import io.skerry.proto.rpc.WireAuditOutcome;
 import io.skerry.proto.rpc.WireCredentialKind;
 import io.skerry.proto.rpc.WireHealthStatus;
 import io.skerry.proto.rpc.WireJob;
@@ -19,6 +20,7 @@ import io.skerry.proto.rpc.WireSubjectKind;
 import io.skerry.proto.rpc.WireSyncJobState;
 import io.skerry.proto.types.AccountState;
 import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.AuditOutcome;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.MirrorConfig;
@@ -42,6 +44,8 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
       new WireEnum<>(CredentialKind.class, WireCredentialKind.class, "CREDENTIAL_KIND_");
   public static final WireEnum<AccountState, WireAccountState> ACCOUNT_STATE =
       new WireEnum<>(AccountState.class, WireAccountState.class, "ACCOUNT_STATE_");
+  public static final WireEnum<AuditOutcome, WireAuditOutcome> AUDIT_OUTCOME =
+      new WireEnum<>(AuditOutcome.class, WireAuditOutcome.class, "AUDIT_OUTCOME_");
   public static final WireEnum<NodeState, WireNodeState> NODE_STATE =
       new WireEnum<>(NodeState.class, WireNodeState.class, "NODE_STATE_");
   public static final WireEnum<AdminState, WireAdminState> ADMIN_STATE =

@@ -2,26 +2,15 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Quantity;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.ResolverStyle;
-import java.time.temporal.TemporalAccessor;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,16 +25,6 @@ import picocli.CommandLine.Parameters;
       "  skerry touch -c -m -d 2026-01-31T12:00:00Z /demo/report.pdf"
     })
 public final class TouchCommand extends PathCommand {
-  private static final DateTimeFormatter TIME =
-      new DateTimeFormatterBuilder()
-          .append(DateTimeFormatter.ISO_LOCAL_DATE)
-          .optionalStart()
-          .appendPattern("['T'][ ]")
-          .append(DateTimeFormatter.ISO_LOCAL_TIME)
-          .appendPattern("[ ][XXXXX][XX]")
-          .toFormatter(Locale.ROOT)
-          .withResolverStyle(ResolverStyle.STRICT);
-
   @Option(
       names = {"-c", "--no-create"},
       description = "Do not create missing files.")
@@ -68,29 +47,10 @@ public final class TouchCommand extends PathCommand {
 
   @Override
   public Integer call() {
-    Optional<Instant> time = date.map(TouchCommand::parseTime);
+    Optional<Instant> time = date.map(Quantity::parseTime);
     return forEachMatch(
         paths.stream().filter(path -> !noCreate || !path.isEmpty()).toList(),
         (files, path) -> touch(files, path, time));
-  }
-
-  static Instant parseTime(String text) {
-    try {
-      if (text.matches("@-?[0-9]+([.][0-9]{1,9})?")) {
-        return Instant.EPOCH.plus(Duration.parse("PT" + text.substring(1) + "S"));
-      }
-      TemporalAccessor parsed =
-          TIME.parseBest(text, OffsetDateTime::from, LocalDateTime::from, LocalDate::from);
-      return switch (parsed) {
-        case OffsetDateTime offset -> offset.toInstant();
-        case LocalDateTime local -> local.atZone(ZoneId.systemDefault()).toInstant();
-        case LocalDate day -> day.atStartOfDay(ZoneId.systemDefault()).toInstant();
-        default -> throw new DateTimeException(text);
-      };
-    } catch (DateTimeException | ArithmeticException e) {
-      throw CommandException.usage(
-          "invalid time: \"" + text + "\" (example: 2026-01-31T12:00:00Z)");
-    }
   }
 
   private void touch(FileSystem files, RemotePath path, Optional<Instant> time) throws IOException {

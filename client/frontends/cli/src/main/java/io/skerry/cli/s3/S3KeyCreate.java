@@ -85,11 +85,6 @@ public final class S3KeyCreate extends Subcommand {
     }
     terminal()
         .note("add this profile to ~/.aws/config, then run: aws --profile " + profile + " s3 ls");
-    printLine(profile.equals("default") ? "[default]" : "[profile " + profile + "]");
-    printLine("aws_access_key_id = " + key.accessKeyId());
-    printLine("aws_secret_access_key = " + key.secretAccessKey());
-    printLine("region = us-east-1");
-    // Without an endpoint, clients would send their requests to Amazon.
-    printLine("endpoint_url = " + key.endpoint().orElse("https://gateway.invalid"));
+    key.awsProfile(profile).lines().forEach(this::printLine);
   }
 }

@@ -1,12 +1,31 @@
 package io.skerry.cli.shell;
 
 import io.skerry.proto.types.Units;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 
 /// Parses and formats human-readable sizes and durations.
 public final class Quantity {
   private static final double UNIT = 1024;
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE)
+          .optionalStart()
+          .appendPattern("['T'][ ]")
+          .append(DateTimeFormatter.ISO_LOCAL_TIME)
+          .appendPattern("[ ][XXXXX][XX]")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   private Quantity() {}
 
@@ -60,6 +79,28 @@ public final class Quantity {
       throw CommandException.usage("this duration must be a whole number of seconds, not " + text);
     }
     return duration;
+  }
+
+  /// Parses an ISO 8601 date or time, local unless it has an offset, or `@` and Unix seconds.
+  ///
+  /// @throws CommandException if the text is invalid
+  public static Instant parseTime(String text) {
+    try {
+      if (text.matches("@-?[0-9]+([.][0-9]{1,9})?")) {
+        return Instant.EPOCH.plus(Duration.parse("PT" + text.substring(1) + "S"));
+      }
+      TemporalAccessor parsed =
+          TIME.parseBest(text, OffsetDateTime::from, LocalDateTime::from, LocalDate::from);
+      return switch (parsed) {
+        case OffsetDateTime offset -> offset.toInstant();
+        case LocalDateTime local -> local.atZone(ZoneId.systemDefault()).toInstant();
+        case LocalDate day -> day.atStartOfDay(ZoneId.systemDefault()).toInstant();
+        default -> throw new DateTimeException(text);
+      };
+    } catch (DateTimeException | ArithmeticException e) {
+      throw CommandException.usage(
+          "invalid time: \"" + text + "\" (example: 2026-01-31T12:00:00Z)");
+    }
   }
 
   /// Formats a duration in the syntax of [#parseDuration].

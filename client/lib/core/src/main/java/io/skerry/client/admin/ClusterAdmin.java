@@ -36,6 +36,11 @@ public interface ClusterAdmin {
   /// Returns the API for access tokens, devices and S3 keys.
   Credentials credentials();
 
+  /// Searches the audit logs of all metadata servers. Requires the admin role.
+  ///
+  /// @param limit the number of records; exceeded only to include all that have the same time
+  AuditPage searchAudit(AuditQuery query, int limit) throws SkerryException;
+
   /// Returns the record of sync jobs.
   SyncJobs syncJobs();
 
@@ -202,6 +207,13 @@ public interface ClusterAdmin {
       throws SkerryException {
     return Invitation.create(
         this, name, groups, ttl, () -> createDeviceToken(Role.USER, name, note, ttl, scope));
+  }
+
+  /// Like [#invite(String, List, Duration)], for a device or browser that gets this role.
+  default Invitation invite(Role role, String name, List<String> groups, Duration ttl)
+      throws SkerryException {
+    return Invitation.create(
+        this, name, groups, ttl, () -> createDeviceToken(role, name, "", ttl, TokenScope.FULL));
   }
 
   /// Creates a user group.

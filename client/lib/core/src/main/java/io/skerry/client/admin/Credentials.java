@@ -61,4 +61,7 @@ public interface Credentials {
   /// @throws SkerryException NOT_FOUND if there is none that the caller may revoke; NOT_PERMITTED
   ///   if an administrator names the device that makes the call
   CredentialRevocation revoke(CredentialKind kind, String id) throws SkerryException;
+
+  /// Returns what [#revoke] would revoke, and changes nothing.
+  CredentialRevocation previewRevocation(CredentialKind kind, String id) throws SkerryException;
 }

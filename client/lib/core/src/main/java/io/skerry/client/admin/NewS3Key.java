@@ -13,6 +13,18 @@ public record NewS3Key(String secretAccessKey, Optional<String> endpoint, Creden
     return status.id();
   }
 
+  /// Returns a section for `~/.aws/config`, which contains the secret.
+  public String awsProfile(String name) {
+    return String.join(
+        "\n",
+        name.equals("default") ? "[default]" : "[profile " + name + "]",
+        "aws_access_key_id = " + accessKeyId(),
+        "aws_secret_access_key = " + secretAccessKey,
+        "region = us-east-1",
+        // Without an endpoint, clients would send their requests to Amazon.
+        "endpoint_url = " + endpoint.orElse("https://gateway.invalid"));
+  }
+
   @Override
   public String toString() {
     return "NewS3Key[" + status + ']';

@@ -35,6 +35,12 @@ public record NodeTelemetry(
   /// One data directory. The sizes of a failed disk are 0.
   ///
   /// @param freeBytes space available for writes, excluding the reserve
+  /// @param storedBytes space that chunks occupy; the remainder is the reserve and other files
   /// @param failure why the disk is out of service; empty if it is online
-  public record Disk(String path, long capacityBytes, long freeBytes, Optional<String> failure) {}
+  public record Disk(
+      String path,
+      long capacityBytes,
+      long freeBytes,
+      long storedBytes,
+      Optional<String> failure) {}
 }

@@ -9,7 +9,10 @@ import java.util.Optional;
 ///
 /// @param group name of the primary group
 /// @param groups names of the supplementary groups
-/// @param role role of the caller's certificate; set only by [ClusterAdmin#whoAmI]
+/// @param role from [ClusterAdmin#whoAmI], the role of the caller's certificate; in a list for an
+///   administrator or operator, the highest role of the user's devices and browser sessions
+/// @param lastActive in a list for an administrator or operator, the user's last request, to within
+///   ten minutes
 /// @param revokedAt certificates issued up to this time are rejected; empty if never revoked
 /// @param impersonationRanges uids that the user may impersonate in file operations
 /// @param provider empty for a local account, and unless the caller is this user, an operator or an
@@ -21,6 +24,7 @@ public record UserAccount(
     int gid,
     List<String> groups,
     Optional<Role> role,
+    Optional<Instant> lastActive,
     Optional<Instant> revokedAt,
     List<IdRange> impersonationRanges,
     Optional<ProviderAccount> provider) {

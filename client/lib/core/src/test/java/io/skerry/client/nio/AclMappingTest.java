@@ -128,6 +128,7 @@ class AclMappingTest {
                 groups,
                 Optional.of(Role.USER),
                 Optional.empty(),
+                Optional.empty(),
                 List.of(),
                 Optional.empty());
         for (int index = 0; index < PERMISSIONS.length; index++) {

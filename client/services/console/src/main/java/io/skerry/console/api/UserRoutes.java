@@ -10,11 +10,16 @@ import io.skerry.console.http.Routes;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// The API of the Users and groups page.
 public final class UserRoutes {
-  private static final Duration JOIN_TOKEN_TTL = Duration.ofHours(1);
+  private static final Duration INVITATION_TTL = Duration.ofDays(7);
+
+  /// For a privileged role, and for the caller's own next device.
+  private static final Duration SHORT_TTL = Duration.ofHours(1);
 
   record Accounts(List<UserAccount> users, List<UserGroup> groups) {}
 
@@ -26,9 +31,15 @@ public final class UserRoutes {
 
   record Membership(String name, List<String> groups) {}
 
-  record NewToken(String name, String role) {}
+  record Invitee(String name, List<String> groups, Role role) {}
 
-  record Token(String token, boolean loopbackOnly) {}
+  record Invited(
+      String token,
+      Optional<String> link,
+      Instant expires,
+      boolean newUser,
+      List<Invitation.NewGroup> newGroups,
+      boolean loopbackOnly) {}
 
   record GroupDeletion(String name, boolean removeMembers) {}
 
@@ -43,7 +54,7 @@ public final class UserRoutes {
     routes.get("/api/accounts", _ -> new Accounts(cluster.users(), cluster.groups()));
     routes.action("/api/users/create", call -> createUser(call.json(NewUser.class)));
     routes.action("/api/users/groups", call -> setGroups(call.json(Membership.class)));
-    routes.post("/api/users/token", call -> token(call.json(NewToken.class)));
+    routes.post("/api/users/invite", call -> invite(call.json(Invitee.class)));
     routes.action("/api/users/revoke", call -> cluster.revokeUser(call.json(Named.class).name()));
     routes.action("/api/users/delete", call -> cluster.deleteUser(call.json(Named.class).name()));
     routes.action("/api/groups/create", call -> createGroup(call.json(NewGroup.class)));
@@ -58,12 +69,21 @@ public final class UserRoutes {
     cluster.setUserGroups(request.name(), request.groups());
   }
 
-  private Token token(NewToken request) throws IOException {
-    Role role =
-        Role.parse(request.role())
-            .orElseThrow(() -> ApiException.badRequest("Unknown role: " + request.role()));
-    String token = cluster.createJoinToken(role, request.name(), "", "", JOIN_TOKEN_TTL);
-    return new Token(token, Invitation.isLoopbackOnly(token));
+  private Invited invite(Invitee request) throws IOException {
+    if (!request.role().isUser()) {
+      throw ApiException.badRequest("The role must be user, operator or admin");
+    }
+    boolean brief = request.role() != Role.USER || request.name().equals(cluster.whoAmI().name());
+    Invitation it =
+        cluster.invite(
+            request.role(), request.name(), request.groups(), brief ? SHORT_TTL : INVITATION_TTL);
+    return new Invited(
+        it.token(),
+        it.link(),
+        it.expires(),
+        it.newUser(),
+        it.newGroups(),
+        Invitation.isLoopbackOnly(it.token()));
   }
 
   private void createGroup(NewGroup group) throws IOException {

@@ -4,9 +4,11 @@ import { linkSecret, session, signOut, site } from './lib/api.js';
 import { html } from './lib/html.js';
 import { start } from './lib/provider.js';
 import { useQuery } from './lib/query.js';
-import { ROLE_TITLES, seesCluster, seesFiles } from './lib/roles.js';
+import { isAdmin, ROLE_TITLES, seesCluster, seesFiles } from './lib/roles.js';
 import { href, route } from './lib/router.js';
 import { theme, toggleTheme } from './lib/theme.js';
+import { AccountPage } from './pages/account.js';
+import { AuditPage } from './pages/audit.js';
 import { ConnectPage } from './pages/connect.js';
 import { FilesPage } from './pages/files.js';
 import { UploadPanel } from './pages/files/uploads.js';
@@ -30,6 +32,8 @@ const PAGES = [
   { id: 'sync', title: 'Sync and mirrors', userTitle: 'Sync', icon: 'sync', view: SyncPage, own: '/api/sync-jobs' },
   { id: 'namespaces', title: 'Namespaces', icon: 'layers', view: NamespacesPage, own: '/api/namespaces/owned' },
   { id: 'users', title: 'Users and groups', icon: 'users', view: UsersPage, allowed: seesCluster },
+  { id: 'audit', title: 'Audit log', icon: 'clock', view: AuditPage, allowed: isAdmin },
+  { id: 'account', title: 'My account', icon: 'user', view: AccountPage, allowed: seesFiles },
   { id: 'connect', title: 'Connect a device', view: ConnectPage, allowed: () => site.get().shared },
 ];
 

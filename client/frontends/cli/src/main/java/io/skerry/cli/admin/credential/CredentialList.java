@@ -9,8 +9,10 @@ import io.skerry.client.admin.Credentials;
 import io.skerry.proto.types.CredentialKind;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -60,12 +62,13 @@ public abstract class CredentialList extends Subcommand {
     }
     boolean devices = kind == CredentialKind.DEVICE;
     String detail = devices ? "ROLE" : kind == CredentialKind.WORKLOAD ? "SUBJECT" : "EXPIRES";
-    Table table = new Table("ID", "USER", "CREATED", detail, "SCOPE", "NOTE");
+    Table table = new Table("ID", "USER", "CREATED", "LAST ACTIVE", detail, "SCOPE", "NOTE");
     for (CredentialStatus it : credentials) {
       table.row(
           it.id(),
           it.user(),
           it.created(),
+          lastActive(it.lastActive()),
           devices ? it.role() : it.workload().map(w -> w.claims().subject()).orElse(expiry(it)),
           it.scope().describe(),
           (it.note() + remark(it)).strip());
@@ -80,6 +83,11 @@ public abstract class CredentialList extends Subcommand {
     return credential.kind() == CredentialKind.DEVICE && credential.current()
         ? " (this device)"
         : "";
+  }
+
+  /// Formats the last activity of a credential or a user.
+  public static String lastActive(Optional<Instant> time) {
+    return time.map(it -> it.truncatedTo(ChronoUnit.MINUTES).toString()).orElse("-");
   }
 
   /// Formats the expiry of a credential.

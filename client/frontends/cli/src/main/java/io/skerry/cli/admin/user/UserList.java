@@ -1,5 +1,6 @@
 package io.skerry.cli.admin.user;
 
+import io.skerry.cli.admin.credential.CredentialList;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
@@ -7,6 +8,7 @@ import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.ProviderAccount;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.AccountState;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     header = "List the users.",
+    description =
+        "Administrators and operators also see the last activity, to within ten minutes, and the"
+            + " highest role of each user's devices and browser sessions.",
     footer = {"  skerry user list", "  skerry user list --json"})
 public final class UserList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON array.")
@@ -33,7 +38,16 @@ public final class UserList extends AdminCommand {
     }
     Table table =
         new Table(
-            "USER", "UID", "GROUP", "GID", "OTHER GROUPS", "SSO", "REVOKED", "MAY IMPERSONATE");
+            "USER",
+            "UID",
+            "GROUP",
+            "GID",
+            "OTHER GROUPS",
+            "ROLE",
+            "LAST ACTIVE",
+            "SSO",
+            "REVOKED",
+            "MAY IMPERSONATE");
     for (UserAccount user : users) {
       table.row(
           user.name(),
@@ -41,6 +55,8 @@ public final class UserList extends AdminCommand {
           user.group(),
           Integer.toUnsignedLong(user.gid()),
           String.join(", ", user.groups()),
+          user.role().map(Role::label).orElse("-"),
+          CredentialList.lastActive(user.lastActive()),
           user.provider().map(UserList::formatLease).orElse(""),
           formatRevokedAt(user),
           formatImpersonation(user, ""));

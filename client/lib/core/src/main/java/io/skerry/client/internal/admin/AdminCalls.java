@@ -1,6 +1,8 @@
 package io.skerry.client.internal.admin;
 
 import io.grpc.MethodDescriptor;
+import io.skerry.client.admin.AuditPage;
+import io.skerry.client.admin.AuditQuery;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
@@ -106,6 +108,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Credentials credentials() {
     return new CredentialCalls(calls);
+  }
+
+  @Override
+  public AuditPage searchAudit(AuditQuery query, int limit) throws SkerryException {
+    return AuditCalls.search(calls, query, limit);
   }
 
   @Override

@@ -108,6 +108,7 @@ final class ClusterMapper {
         disk.getPath(),
         disk.getCapacityBytes(),
         disk.getFreeBytes(),
+        disk.getStoredBytes(),
         Optional.of(disk.getFailure()).filter(it -> !it.isEmpty()));
   }
 
@@ -190,6 +191,7 @@ final class ClusterMapper {
         user.getGid(),
         user.getGroupsList(),
         WireEnum.ROLE.find(user.getRole()),
+        Optional.of(user.getLastActiveMillis()).filter(it -> it > 0).map(Instant::ofEpochMilli),
         Optional.of(user.getRevokedAtMillis())
             .filter(millis -> millis > 0)
             .map(Instant::ofEpochMilli),

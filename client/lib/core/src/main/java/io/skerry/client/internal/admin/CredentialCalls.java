@@ -138,13 +138,28 @@ final class CredentialCalls implements Credentials {
 
   @Override
   public CredentialRevocation revoke(CredentialKind kind, String id) throws SkerryException {
-    var request =
-        RevokeCredentialRequest.newBuilder()
-            .setKind(WireEnum.CREDENTIAL_KIND.encode(kind))
-            .setCredentialId(id);
-    RevokeCredentialReply reply =
+    var request = revocationRequest(kind, id);
+    return revocation(
         calls.administer(
-            CredentialServiceGrpc.getRevokeCredentialMethod(), it -> request.setId(it).build());
+            CredentialServiceGrpc.getRevokeCredentialMethod(), it -> request.setId(it).build()));
+  }
+
+  @Override
+  public CredentialRevocation previewRevocation(CredentialKind kind, String id)
+      throws SkerryException {
+    return revocation(
+        calls.queryCluster(
+            CredentialServiceGrpc.getRevokeCredentialMethod(),
+            revocationRequest(kind, id).setDryRun(true).build()));
+  }
+
+  private static RevokeCredentialRequest.Builder revocationRequest(CredentialKind kind, String id) {
+    return RevokeCredentialRequest.newBuilder()
+        .setKind(WireEnum.CREDENTIAL_KIND.encode(kind))
+        .setCredentialId(id);
+  }
+
+  private static CredentialRevocation revocation(RevokeCredentialReply reply) {
     return new CredentialRevocation(
         statuses(reply.getRevokedList()),
         reply.getInvitationsList(),
@@ -163,6 +178,7 @@ final class CredentialCalls implements Credentials {
         WireEnum.ROLE.decode(info.getRole()),
         info.getNote(),
         Instant.ofEpochMilli(info.getCreatedAtMillis()),
+        Optional.of(info.getLastActiveMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
         Optional.of(info.getExpiresAtMillis()).filter(it -> it != 0).map(Instant::ofEpochMilli),
         ScopeMessages.scope(info.getScope()),
         info.getCreatedBy(),

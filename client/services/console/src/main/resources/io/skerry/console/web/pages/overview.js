@@ -1,12 +1,13 @@
 import { session } from '../lib/api.js';
-import { bytes, count, percent, plural } from '../lib/format.js';
+import { bytes, count, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
-import { Async, Meter, PageHeader, Stat } from '../ui/components.js';
+import { Async, PageHeader, Stat } from '../ui/components.js';
 import { Icon } from '../ui/icons.js';
 import { TrafficCharts } from './cluster/charts.js';
 import { Activities, Backups, Movements, Problems, Warnings } from './cluster/health.js';
-import { disksOf, groupBy, isUp, totalSpace, used, useCluster } from './cluster/model.js';
+import { disksOf, groupBy, isUp, totalSpace, useCluster, usedByOthers } from './cluster/model.js';
 import { OutageDetails, OutageNotice } from './cluster/outage.js';
+import { describeSpace, SpaceMeter } from './cluster/space.js';
 import { Topology } from './cluster/topology.js';
 
 const STATUSES = {
@@ -31,8 +32,9 @@ function Summary({ cluster: { status, problems, health, nodes, groups } }) {
         <p>${plural(problems.length, 'problem')} · ${plural(health.warnings.length, 'warning')}</p>
       <//>
       <${Stat} label="Raw capacity" value=${qualified(bytes(space.freeBytes), 'free')}>
-        <${Meter} label="Capacity used" value=${used(space)} max=${space.capacityBytes} />
-        <p>${percent(used(space), space.capacityBytes)} of ${bytes(space.capacityBytes)} used</p>
+        <${SpaceMeter} label="Capacity used" space=${space} />
+        <p>${describeSpace(space)}</p>
+        ${usedByOthers(space) > 0 && html`<p>Other files and reserve: ${bytes(usedByOthers(space))}</p>`}
       <//>
       <${Stat} label="Storage nodes" value=${upCount(storage)}>
         ${disks.length > 0 && html`<p>${plural(disks.filter((disk) => !disk.failure).length, 'disk')} online</p>`}

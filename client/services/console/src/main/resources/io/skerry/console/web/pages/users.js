@@ -3,13 +3,13 @@ import { post, session } from '../lib/api.js';
 import { plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
-import { isAdmin } from '../lib/roles.js';
+import { isAdmin, ROLE_TITLES } from '../lib/roles.js';
 import { href } from '../lib/router.js';
 import { changeAndReload } from '../ui/change.js';
-import {
-  Async, Badge, Button, Card, CommandLine, Empty, Notice, PageHeader, Table, Tabs, Time,
-} from '../ui/components.js';
-import { confirm, Dialog, Field, FormDialog, openDialog } from '../ui/dialogs.js';
+import { Async, Badge, Button, Card, Empty, PageHeader, Table, Tabs, Time } from '../ui/components.js';
+import { confirm, Field, FormDialog, openDialog } from '../ui/dialogs.js';
+import { Credentials } from './account/credentials.js';
+import { Invitation } from './account/invitation.js';
 
 const TABS = [
   { id: 'users', title: 'Users', href: href('users') },
@@ -56,30 +56,25 @@ function editGroups({ name, groups, provider }, change) {
     <//>`);
 }
 
-function createToken({ name }) {
-  async function submit({ role }) {
-    const { token, loopbackOnly } = await post('/api/users/token', { name, role });
-    const dialog = html`
-      <${Dialog} title="Join command for ${name}">
-        <p>Send this command over a private channel. It works once, within an hour, and is not shown again.</p>
-        <${CommandLine} text="skerry join ${token}" />
-        ${loopbackOnly && html`
-          <${Notice} tone="warn" title="Other machines cannot join">
-            The server listens only on loopback.
-            See <code>--host</code> in <code>skerry server standalone --help</code>.
-          <//>`}
-      <//>`;
-    return { dialog };
+function invite(user, query) {
+  async function submit({ name = user.name, groups = '', role }) {
+    const invitation = await post('/api/users/invite', { name, groups: splitNames(groups), role });
+    query.reload();
+    const title = `Invitation for ${invitation.newUser ? 'the new' : 'the existing'} user ${name}`;
+    return { dialog: html`<${Invitation} title=${title} ...${invitation} />` };
   }
   openDialog(html`
-    <${FormDialog} title="Join token for ${name}" action="Create token" onSubmit=${submit}>
-      <${Field} label="Role" name="role" options=${ROLES} hint="Applies to the machine that joins with this token." />
+    <${FormDialog} title="Invite ${user?.name ?? 'a user'}" action="Create invitation" onSubmit=${submit}>
+      ${!user && html`
+        <${Field} label="Name" name="name" required hint="The account is created if it does not exist." />
+        <${Field} label="Groups" name="groups" hint="Names, separated by commas. Missing groups are created." />`}
+      <${Field} label="Role" name="role" options=${ROLES} hint="For the browser or computer that accepts it." />
     <//>`);
 }
 
 const revoke = ({ name }, change) => confirm({
   title: `Revoke the credentials of ${name}?`,
-  message: 'All machines of this user lose access within a minute and need new join tokens. Files remain.',
+  message: 'All devices, browsers, keys, tokens and links of this user stop working within a minute. Files remain.',
   action: 'Revoke',
   onConfirm: () => change('/api/users/revoke', { name }, `Revoked the credentials of ${name}`),
 });
@@ -101,20 +96,22 @@ const deleteGroup = ({ name, gid, members }, change) => confirm({
   onConfirm: () => change('/api/groups/delete', { name, removeMembers: members.length > 0 }, `Deleted group ${name}`),
 });
 
-const userColumns = (change) => [
+const userColumns = (change, query) => [
   {
     title: 'Name',
-    cell: ({ name }) =>
-      html`<strong>${name}</strong> ${name === session.get().user && html`<${Badge} tone="info">You<//>`}`,
+    cell: ({ name }) => html`
+      <strong>${isAdmin() ? html`<a href=${href('users', { name })}>${name}</a>` : name}</strong>
+      ${name === session.get().user && html` <${Badge} tone="info">You<//>`}`,
   },
+  { title: 'Role', cell: ({ role }) => ROLE_TITLES[role] ?? html`<span class="muted">Not signed in</span>` },
+  { title: 'Last active', cell: (user) => html`<${Time} value=${user.lastActive} />` },
   { title: 'User ID', cell: (user) => user.uid },
   { title: 'Groups', cell: (user) => badges([...new Set([user.group, ...user.groups])]) },
-  { title: 'Last revoked', cell: (user) => html`<${Time} value=${user.revokedAt} />` },
   isAdmin() && {
     title: 'Actions',
     kind: 'actions',
     cell: (user) => html`
-      <${Button} small label="Join token for ${user.name}" onClick=${() => createToken(user)}>Join token<//>
+      <${Button} small label="Invite ${user.name}" onClick=${() => invite(user, query)}>Invite<//>
       <${Button} small label="Groups of ${user.name}" onClick=${() => editGroups(user, change)}>Groups<//>
       <${Button} small label="Revoke ${user.name}" onClick=${() => revoke(user, change)}>Revoke<//>
       <${Button} small kind="ghost" icon="trash" label="Delete user ${user.name}"
@@ -140,7 +137,20 @@ const withMembers = ({ users, groups }) => groups.map((group) => ({
   members: users.filter((it) => it.group === group.name || it.groups.includes(group.name)).map((it) => it.name),
 }));
 
-export function UsersPage({ params }) {
+function OneUser({ name, tab }) {
+  const query = useQuery('/api/credentials', { user: name });
+  return html`
+    <${PageHeader} title=${html`<a href=${href('users')}>Users</a> / ${name}`}
+      description="Everything that has access as this user.">
+      <a class="button" href=${href('audit', { user: name })}>Show audit records</a>
+    <//>
+    <${Credentials} query=${query} tab=${tab} hrefOf=${(id) => href('users', { name, tab: id })} />`;
+}
+
+export const UsersPage = ({ params }) =>
+  html`<${params.name && isAdmin() ? OneUser : Accounts} ...${params} />`;
+
+function Accounts(params) {
   const query = useQuery('/api/accounts');
   const [filter, setFilter] = useState('');
   const change = changeAndReload(query);
@@ -153,15 +163,16 @@ export function UsersPage({ params }) {
     <${PageHeader} title="Users and groups" description="Accounts and their credentials.">
       <input type="search" aria-label="Filter by name" placeholder="Filter by name"
         onInput=${(event) => setFilter(event.target.value.trim())} />
-      <${Button} kind="primary" icon="plus" onClick=${() => (showGroups ? createGroup : createUser)(change)}>
-        ${showGroups ? 'New group' : 'New user'}
-      <//>
+      ${isAdmin() && (showGroups ? html`
+        <${Button} kind="primary" icon="plus" onClick=${() => createGroup(change)}>New group<//>` : html`
+        <${Button} onClick=${() => createUser(change)}>New user<//>
+        <${Button} kind="primary" icon="plus" onClick=${() => invite(null, query)}>Invite user<//>`)}
     <//>
     <${Tabs} label="Accounts" tabs=${TABS} current=${tab.id} />
     <${Card} flush>
       <${Async} query=${query}>${(accounts) => html`
-        <${Table} label=${tab.title} columns=${(showGroups ? groupColumns : userColumns)(change)} rows=${rows(accounts)}
-          empty=${html`<${Empty} icon="users" title="No matching ${tab.id}" />`} />`}
+        <${Table} stacked label=${tab.title} columns=${(showGroups ? groupColumns : userColumns)(change, query)}
+          rows=${rows(accounts)} empty=${html`<${Empty} icon="users" title="No matching ${tab.id}" />`} />`}
       <//>
     <//>`;
 }

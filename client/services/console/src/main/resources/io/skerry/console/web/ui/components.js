@@ -58,13 +58,15 @@ function usageTone(share) {
   return share >= 80 ? 'warn' : 'info';
 }
 
-/** A bar that changes color as it fills, unless it has a `tone`. */
-export function Meter({ value, max, label, tone }) {
-  const share = max > 0 ? Math.min(100, (100 * value) / max) : 0;
+/** A bar that changes color as it fills, unless it has a `tone`. The part `other` of the value is gray. */
+export function Meter({ value, max, other = 0, label, tone }) {
+  const shareOf = (part) => (max > 0 ? Math.min(100, (100 * part) / max) : 0);
+  const share = shareOf(value);
   return html`
     <div class="meter tone-${tone ?? usageTone(share)}" role="meter" aria-label=${label}
       aria-valuemin="0" aria-valuemax="100" aria-valuenow=${Math.round(share)}>
-      <div style=${{ width: `${share}%` }} />
+      <div style=${{ width: `${shareOf(value - other)}%` }} />
+      ${other > 0 && html`<div class="other" style=${{ width: `${shareOf(other)}%` }} />`}
     </div>`;
 }
 
@@ -125,8 +127,8 @@ export function CopyButton({ text, label = 'Copy' }) {
     <//>`;
 }
 
-export const CommandLine = ({ text }) =>
-  html`<div class="command"><code>${text}</code><${CopyButton} text=${text} label="Copy command" /></div>`;
+export const CommandLine = ({ text, label = 'Copy command' }) =>
+  html`<div class="command"><code>${text}</code><${CopyButton} text=${text} label=${label} /></div>`;
 
 export const Loading = () => html`
   <div class="skeleton" role="status"><span class="sr-only">Loading</span><div /><div /><div /></div>`;

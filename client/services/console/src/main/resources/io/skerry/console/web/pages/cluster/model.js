@@ -28,9 +28,18 @@ export const disksOf = (node) => node.telemetry?.disks ?? [];
 
 export const used = (space) => space.capacityBytes - space.freeBytes;
 
+const sum = (items, field) => items.reduce((total, item) => total + item[field], 0);
+
+/** Returns the space of Skerry's chunks on a disk or node, or undefined if the node has not reported it. */
+export const stored = (space) => (space.telemetry ? sum(disksOf(space), 'storedBytes') : space.storedBytes);
+
+/** Returns the space that other files and the reserve take. */
+export const usedByOthers = (space) => Math.max(0, used(space) - (stored(space) ?? Infinity));
+
 export function totalSpace(nodes) {
-  const sum = (field) => nodes.filter(isUp).reduce((total, node) => total + node[field], 0);
-  return { capacityBytes: sum('capacityBytes'), freeBytes: sum('freeBytes') };
+  const up = nodes.filter(isUp);
+  const storedBytes = up.every((node) => node.telemetry) ? sum(up.flatMap(disksOf), 'storedBytes') : undefined;
+  return { capacityBytes: sum(up, 'capacityBytes'), freeBytes: sum(up, 'freeBytes'), storedBytes };
 }
 
 /** Names the metadata groups that a server leads, so that several leaders do not look like a fault. */

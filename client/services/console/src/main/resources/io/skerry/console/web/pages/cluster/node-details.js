@@ -1,10 +1,11 @@
-import { bytes, duration, percent } from '../../lib/format.js';
+import { bytes, duration } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
-import { Badge, Card, Empty, Meter, Properties, Table } from '../../ui/components.js';
+import { Badge, Card, Empty, Properties, Table } from '../../ui/components.js';
 import { Movements, Problems } from './health.js';
 import {
-  byteRate, callRate, disksOf, latency, leadership, meanLatency, ROLES, stateOf, used, useTraffic,
+  byteRate, callRate, disksOf, latency, leadership, meanLatency, ROLES, stateOf, useTraffic,
 } from './model.js';
+import { describeSpace, SpaceMeter } from './space.js';
 
 export function NodeState({ node, cluster }) {
   const { tone, label } = stateOf(node, cluster);
@@ -18,8 +19,8 @@ export function NodeState({ node, cluster }) {
 
 export const Usage = ({ space, name }) => space.capacityBytes > 0 && html`
   <div class="space-usage small">
-    ${percent(used(space), space.capacityBytes)} of ${bytes(space.capacityBytes)}
-    <${Meter} label="Space used on ${name}" value=${used(space)} max=${space.capacityBytes} />
+    ${describeSpace(space)}
+    <${SpaceMeter} label="Space used on ${name}" space=${space} />
   </div>`;
 
 const NoTelemetry = () => html`<${Empty} icon="clock" title="No recent report from this node" />`;

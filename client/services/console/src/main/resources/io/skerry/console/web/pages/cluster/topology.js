@@ -1,18 +1,19 @@
-import { bytes, percent, plural } from '../../lib/format.js';
+import { bytes, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { href } from '../../lib/router.js';
-import { Badge, Card, Meter } from '../../ui/components.js';
+import { Badge, Card } from '../../ui/components.js';
 import { Icon } from '../../ui/icons.js';
-import { disksOf, groupBy, isUp, leadership, ROLES, sorted, stateOf, totalSpace, used } from './model.js';
+import { disksOf, groupBy, isUp, leadership, ROLES, sorted, stateOf, totalSpace } from './model.js';
+import { describeSpace, SpaceMeter } from './space.js';
 
 /** Larger clusters get smaller tiles. */
 const MAX_DETAILED_NODES = 30;
 
 function Disk({ disk }) {
-  const label = `${disk.path}: ${disk.failure ? 'failed' : `${bytes(used(disk))} of ${bytes(disk.capacityBytes)}`}`;
+  const label = `${disk.path}: ${disk.failure ? 'failed' : describeSpace(disk)}`;
   return disk.failure
     ? html`<div class="failed-disk" role="img" title=${label} aria-label=${label} />`
-    : html`<div title=${label}><${Meter} value=${used(disk)} max=${disk.capacityBytes} label=${label} /></div>`;
+    : html`<div title=${label}><${SpaceMeter} space=${disk} label=${label} /></div>`;
 }
 
 function Tile({ node, cluster }) {
@@ -29,7 +30,7 @@ function Tile({ node, cluster }) {
         <span class="dot small"><span class=${label === 'Up' ? 'sr-only' : ''}>${label}</span></span>
       </div>
       <div class="tile-detail muted small">
-        ${storage ? `${percent(used(node), node.capacityBytes)} of ${bytes(node.capacityBytes)}` : title}
+        ${storage ? `${bytes(node.freeBytes)} free` : title}
       </div>
       ${storage && html`<div class="tile-disks">${disks.map((disk) => html`<${Disk} disk=${disk} />`)}</div>`}
       ${leader && html`<div class="tile-leader">${leader}</div>`}
@@ -56,7 +57,7 @@ function Site({ name, nodes, cluster }) {
 }
 
 export const Topology = ({ cluster }) => html`
-  <${Card} title="Topology" actions=${html`<span class="muted small">Bars show disk usage</span>`}>
+  <${Card} title="Topology" actions=${html`<span class="muted small">Bars show disk usage; gray is other files</span>`}>
     <div class="grid sites ${cluster.nodes.length > MAX_DETAILED_NODES ? 'dense' : ''}">
       ${groupBy(cluster.nodes, 'site').map(([name, nodes]) => html`
         <${Site} key=${name} name=${name} nodes=${nodes} cluster=${cluster} />`)}

@@ -1,0 +1,51 @@
+package io.skerry.metadata.health;
+
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Warns of the namespaces that rely on one replica, with one warning for each cause.
+record SingleReplicaReport(List<Namespace> namespaces) {
+  private static final int MAX_NAMED = 5;
+
+  List<HealthNotice> warnings() {
+    List<HealthNotice> warnings = new ArrayList<>();
+    List<Namespace> stored = namespaces.stream().filter(it -> it.policy().replicas() == 1).toList();
+    if (!stored.isEmpty()) {
+      boolean anySite = stored.stream().allMatch(it -> it.policy().sites().isUnconstrained());
+      String text =
+          "%s one replica; add nodes, then run: skerry namespace set %s %s"
+              .formatted(
+                  stored.size() == 1 ? "has" : "have",
+                  stored.size() == 1 ? stored.getFirst().name() : "NAME",
+                  anySite ? "replicas=3" : "sites=SITE=N,...");
+      warnings.add(notice(NoticeCode.SINGLE_DATA_REPLICA, stored, text));
+    }
+    List<Namespace> written =
+        namespaces.stream()
+            .filter(it -> it.policy().replicas() > 1 && it.policy().minReplicas() == 1)
+            .toList();
+    if (!written.isEmpty()) {
+      String verb = written.size() == 1 ? "acknowledges" : "acknowledge";
+      warnings.add(
+          notice(NoticeCode.SINGLE_REPLICA_WRITES, written, verb + " writes after one replica"));
+    }
+    return warnings;
+  }
+
+  private static HealthNotice notice(NoticeCode code, List<Namespace> affected, String text) {
+    List<String> names = affected.stream().map(Namespace::name).toList();
+    int named = Math.min(names.size(), MAX_NAMED);
+    return new HealthNotice(
+        code,
+        Subject.CLUSTER,
+        names.stream().map(Subject::namespace).toList(),
+        (names.size() == 1 ? "namespace " : "namespaces ")
+            + String.join(", ", names.subList(0, named))
+            + (named < names.size() ? " and " + (names.size() - named) + " more " : " ")
+            + text);
+  }
+}

@@ -1,0 +1,94 @@
+package io.skerry.metadata.rpc.audit;
+
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.proto.rpc.AuditGapInfo;
+import io.skerry.proto.rpc.AuditRecordInfo;
+import io.skerry.proto.rpc.SearchAuditReply;
+import io.skerry.proto.rpc.SearchAuditRequest;
+import io.skerry.proto.rpc.WireAuditOutcome;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/// The rules of a search: which records match, and how the pages of several logs combine.
+final class AuditSearch {
+  static final int PAGE_SIZE = 100;
+
+  private static final int MAX_TEXT_CHARS = 500;
+
+  private AuditSearch() {}
+
+  static long until(SearchAuditRequest request) {
+    return request.getUntilMicros() == 0 ? Long.MAX_VALUE : request.getUntilMicros();
+  }
+
+  static void validate(SearchAuditRequest request) {
+    if (request.getText().length() > MAX_TEXT_CHARS) {
+      throw RpcException.invalid("the text is limited to " + MAX_TEXT_CHARS + " characters");
+    }
+    if (request.getSinceMicros() >= until(request)) {
+      throw RpcException.invalid("the start of the period must precede its end");
+    }
+  }
+
+  static Predicate<AuditRecordInfo> filter(SearchAuditRequest request) {
+    List<String> words = List.of(request.getText().toLowerCase(Locale.ROOT).split("\\s+", -1));
+    return record ->
+        record.getTimeMicros() >= request.getSinceMicros()
+            && record.getTimeMicros() < until(request)
+            && (request.getOutcome() == WireAuditOutcome.AUDIT_OUTCOME_UNSPECIFIED
+                || request.getOutcome() == record.getOutcome())
+            && (request.getUser().isEmpty() || request.getUser().equals(user(record)))
+            && words.stream().allMatch(text(record)::contains);
+  }
+
+  /// Returns the name in a principal such as `user/alice as uid 7`.
+  private static String user(AuditRecordInfo record) {
+    String principal = record.getPrincipal().split(" ", 2)[0];
+    return principal.substring(principal.indexOf('/') + 1);
+  }
+
+  private static String text(AuditRecordInfo it) {
+    return String.join(
+            " ",
+            it.getPrincipal(),
+            it.getCredential(),
+            it.getAddress(),
+            it.getAction(),
+            it.getResult())
+        .toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns the newest records of the period that all the pages cover, and the gaps in it.
+  static SearchAuditReply merge(SearchAuditRequest request, List<SearchAuditReply> pages) {
+    List<AuditRecordInfo> records =
+        pages.stream()
+            .flatMap(it -> it.getRecordsList().stream())
+            .sorted(Comparator.comparingLong(AuditRecordInfo::getTimeMicros).reversed())
+            .toList();
+    long next =
+        Math.max(
+            pages.stream().mapToLong(SearchAuditReply::getNextMicros).max().orElse(0),
+            records.size() > PAGE_SIZE ? records.get(PAGE_SIZE - 1).getTimeMicros() : 0);
+    long start = Math.max(next, request.getSinceMicros());
+    return SearchAuditReply.newBuilder()
+        .addAllRecords(records.stream().filter(it -> it.getTimeMicros() >= next).toList())
+        .setNextMicros(next > request.getSinceMicros() ? next : 0)
+        .addAllGaps(
+            pages.stream()
+                .flatMap(it -> it.getGapsList().stream())
+                .filter(it -> it.getUntilMicros() == 0 || it.getUntilMicros() > start)
+                .toList())
+        .build();
+  }
+
+  /// @param description completes a sentence that starts with the server
+  static AuditGapInfo gap(String server, long untilMicros, String description) {
+    return AuditGapInfo.newBuilder()
+        .setServer(server)
+        .setUntilMicros(untilMicros)
+        .setDescription("metadata server " + server + ' ' + description)
+        .build();
+  }
+}
