@@ -125,6 +125,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -544,7 +545,14 @@ public final class MetadataServer implements AutoCloseable {
   private ProviderAccess startProvider(ClusterState state, KeyRing keys) {
     ProviderAccess provider = register(new ProviderAccess(keys));
     var renewer = new AccountRenewer(state.groups().root(), state.rootCache(), provider, clock);
-    register(new PeriodicTaskRunner(1)).every(Duration.ofSeconds(1), "accounts", renewer::step);
+    Callable<?> step =
+        RemoteAddressInterceptor.context(auditLog)
+            .wrap(
+                () -> {
+                  renewer.step();
+                  return true;
+                });
+    register(new PeriodicTaskRunner(1)).every(Duration.ofSeconds(1), "accounts", step::call);
     return provider;
   }
 

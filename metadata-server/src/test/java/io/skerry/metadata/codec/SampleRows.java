@@ -2,6 +2,7 @@ package io.skerry.metadata.codec;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
@@ -103,6 +104,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.HistoryPolicy;
@@ -392,6 +394,8 @@ public final class SampleRows {
                   Optional.of(
                       new MirrorReport(Duration.ofMillis(1), 2, 3, 4, 5, List.of("p"), "e")),
                   10)),
+          new Activity("alice", Optional.of(CredentialKind.DEVICE), "0123456789abcdef", 5),
+          Activity.ofUser("alice", 6),
           new SyncJob(
               "alice",
               new SyncJobStatus(

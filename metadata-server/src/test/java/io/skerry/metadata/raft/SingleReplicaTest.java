@@ -18,6 +18,7 @@ import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PauseJob;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.Unlink;
+import io.skerry.metadata.command.identity.RecordActivity;
 import io.skerry.metadata.command.identity.ReportSyncJob;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
@@ -28,6 +29,7 @@ import io.skerry.metadata.leader.PeriodicTaskRunner;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.UserGroup;
@@ -150,7 +152,7 @@ final class SingleReplicaTest {
       commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
       var before = rows.readLinearizable();
       commit(root, new ReportSyncJob(1, "admin", status));
-      commit(root, new ReportSyncJob(2, "admin", status));
+      commit(root, new RecordActivity(List.of(Activity.ofUser("admin", 2))));
       assertSame(before, rows.readLinearizable());
       assertSame(before, rows.currentIfCached().orElseThrow());
 

@@ -155,14 +155,30 @@ class AdministrationBrowserTest {
     browser.click("Users");
     submit("New user", "Create", "name", "archivist");
     submit("Groups of archivist", "Save", "groups", "curators");
-    browser.awaitRow("archivist", "curators");
+    browser.awaitRow("archivist", "Not signed in", "curators");
 
-    browser.click("Join token for archivist");
-    browser.click("Create token");
+    browser.click("Invite archivist");
+    browser.click("Create invitation");
     browser.awaitText("Other machines cannot join");
-    String command = browser.find(".command code").getText();
-    new CliRun(home).succeed(command.substring("skerry ".length()).split(" ", -1));
+    String command = browser.find(".command:has([aria-label='Copy command']) code").getText();
+    CliRun laptop = new CliRun(home);
+    laptop.succeed(command.substring("skerry ".length()).split(" ", -1));
+    laptop.succeed("token", "create", "access", "--note", "<b>job</b>");
     browser.click("Close");
+    browser.click("archivist");
+    browser.click("Revoke");
+    browser.awaitText("Access token <b>job</b> of archivist");
+    browser.inspect("revoke-device");
+    browser.click("Revoke");
+    browser.awaitText("No devices");
+
+    browser.click("Audit log");
+    browser.fill("text", "archivist token/" + Keys.ENTER);
+    browser.awaitNoText("CreateUser");
+    browser.awaitRow("admin/admin", "RevokeCredential archivist token/", "Done");
+    browser.inspect("audit");
+
+    browser.click("Users and groups");
     submit("Revoke archivist", "Revoke");
     assertTrue(
         admin.users().stream()
@@ -174,6 +190,34 @@ class AdministrationBrowserTest {
     submit("Delete group curators", "Delete group", "confirmation", "curators");
     assertTrue(admin.users().stream().noneMatch(it -> it.name().equals("archivist")));
     assertTrue(admin.groups().stream().noneMatch(it -> it.name().equals("curators")));
+  }
+
+  @Test
+  void ordinaryUserLandsOnFilesAndCreatesKeyOnPhone(LocalCluster cluster) throws IOException {
+    try (TestConsole bob = new TestConsole(cluster, "bob")) {
+      browser.signIn(bob);
+      browser.find("nav [href='#/files'][aria-current]");
+      browser.open("nodes");
+      browser.awaitText("Your role does not include this page");
+      assertFalse(browser.text().contains("Overview"));
+
+      browser.resize(390, 800);
+      browser.click("My account");
+      browser.find("[href$='tab=s3-key']").click();
+      browser.click("New S3 key");
+      browser.fill("note", "phone backup");
+      browser.fill("directory", "/demo");
+      browser.find("[name=readOnly]").click();
+      browser.click("Create");
+      browser.awaitText("aws_secret_access_key = ");
+      browser.click("Close");
+      browser.awaitRow("phone backup", "Read only: /demo");
+      browser.inspect("account-phone");
+      assertEquals(
+          390L, browser.driver().executeScript("return document.documentElement.scrollWidth"));
+      submit("Revoke phone backup", "Revoke");
+      browser.awaitNoText("phone backup");
+    }
   }
 
   @Test

@@ -101,6 +101,7 @@ class ClusterBrowserTest {
     browser.driver().navigate().refresh();
     browser.find(".plot[aria-label$='iB/s'] canvas");
     browser.awaitText("Everything, including");
+    assertTrue(browser.find(".summary").getText().matches("(?s).*Skerry uses [0-9.]+ [KM]iB of.*"));
     browser.inspect("overview");
   }
 

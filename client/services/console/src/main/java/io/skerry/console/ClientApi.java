@@ -35,7 +35,7 @@ final class ClientApi implements AutoCloseable {
     new SyncRoutes(skerry).register(routes);
     new NamespaceRoutes(skerry).register(routes);
     new UserRoutes(skerry).register(routes);
-    new AccountRoutes(skerry).register(routes);
+    new AccountRoutes(visitor.personalClient()).register(routes);
     new AuditRoutes(skerry).register(routes);
     files = new FileRoutes(visitor.personalClient());
     files.register(routes);

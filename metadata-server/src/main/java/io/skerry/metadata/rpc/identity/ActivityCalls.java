@@ -82,7 +82,8 @@ public record ActivityCalls(HandlerDependencies shared, Function<String, Channel
             .toList());
   }
 
-  /// Adds each user's last activity, and the highest role of the user's devices and sessions.
+  /// Adds each user's last activity, and the role: that of the provider's mapping, or else the
+  /// highest of the user's devices and sessions.
   public static ListUsersReply describe(StateReader state, ListUsersReply users, long nowMillis) {
     ListUsersReply.Builder reply = users.toBuilder();
     for (UserInfo.Builder user : reply.getUsersBuilderList()) {
@@ -92,6 +93,9 @@ public record ActivityCalls(HandlerDependencies shared, Function<String, Channel
           .map(Credential::role)
           .max(Comparator.comparingInt(ROLES::indexOf))
           .ifPresent(role -> user.setRole(WireEnum.ROLE.encode(role)));
+      if (user.hasProvider()) {
+        user.setRole(user.getProvider().getRole());
+      }
       state
           .get(Activity.keyOfUser(user.getName()))
           .ifPresent(it -> user.setLastActiveMillis(it.atMillis()));

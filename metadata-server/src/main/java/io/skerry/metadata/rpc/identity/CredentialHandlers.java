@@ -1,5 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateCredential;
@@ -258,16 +260,26 @@ public final class CredentialHandlers implements BindableService {
             .filter(row -> row.isValidAt(now) && isVisible(row))
             .toList();
     return ListCredentialsReply.newBuilder()
-        .addAllCredentials(
-            calls.scan(
-                root, view -> found.stream().limit(PAGE_SIZE).map(it -> listed(view, it)).toList()))
+        .addAllCredentials(listed(root, found.stream().limit(PAGE_SIZE).toList()))
         .setMore(found.size() > PAGE_SIZE)
         .build();
   }
 
-  private CredentialInfo listed(StateReader state, Credential row) {
-    long lastActive = state.get(Activity.keyOf(row)).map(Activity::atMillis).orElse(0L);
-    return info(row).toBuilder().setLastActiveMillis(lastActive).build();
+  private List<CredentialInfo> listed(GroupReplica root, List<Credential> rows) {
+    Map<String, Long> lastActive =
+        calls.scan(
+            root,
+            view ->
+                rows.stream()
+                    .flatMap(row -> view.get(Activity.keyOf(row)).stream())
+                    .collect(Collectors.toMap(Activity::credentialId, Activity::atMillis)));
+    return rows.stream()
+        .map(
+            row ->
+                info(row).toBuilder()
+                    .setLastActiveMillis(lastActive.getOrDefault(row.id(), 0L))
+                    .build())
+        .toList();
   }
 
   private static RowRange<Credential> after(

@@ -13,6 +13,7 @@ import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.deletion.UnregisterNamespace;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.RevokedCredential;
@@ -90,6 +91,32 @@ class P5CredentialCommandsTest {
     runOk(revoke(ALICE, "", devices.getFirst()));
     runOk(join);
     assertFalse(exists(devices.getFirst()));
+  }
+
+  @Test
+  void activityOnlyAdvancesAndDisappearsWithItsCredentialOrUser() {
+    Credential old = device(Role.USER, "alice", TokenScope.FULL, "");
+    Credential next = device(Role.USER, "alice", TokenScope.FULL, "");
+    Credential link = create(ALICE, link("alice"));
+
+    runOk(new RecordActivity(List.of(use(old, 20), use(old, 10), use(link, 30))));
+    assertEquals(Set.of(use(old, 20), use(link, 30), Activity.ofUser("alice", 20)), activity());
+
+    runOk(revoke(ALICE, "", old));
+    runOk(new RecordActivity(List.of(use(next, 40), use(old, 50))));
+    assertEquals(Set.of(use(next, 40), use(link, 30), Activity.ofUser("alice", 40)), activity());
+
+    runOk(new DeleteUser(60, ADMIN, "alice"));
+    runOk(new RecordActivity(List.of(use(next, 70), Activity.ofUser("alice", 70))));
+    assertEquals(Set.of(), activity());
+  }
+
+  private static Activity use(Credential it, long atMillis) {
+    return new Activity(it.name(), Optional.of(it.kind()), it.id(), atMillis);
+  }
+
+  private Set<Activity> activity() {
+    return Set.copyOf(root.scanAll(Activity.of("alice")));
   }
 
   @Test

@@ -20,6 +20,9 @@ const ROLES = [['user', 'User'], ['operator', 'Operator (read-only)'], ['admin',
 const splitNames = (text) => text.split(/[\s,]+/).filter(Boolean);
 const badges = (names) => html`<div class="row">${names.map((name) => html`<${Badge}>${name}<//>`)}</div>`;
 
+const ProviderBadge = ({ state }) =>
+  state === 'active' ? html`<${Badge}>SSO<//>` : html`<${Badge} tone="warn">SSO: ${state.replace('-', ' ')}<//>`;
+
 const IdField = (props) =>
   html`<${Field} type="number" min="1" max="4294967294" placeholder="Automatic" ...${props} />`;
 
@@ -99,9 +102,10 @@ const deleteGroup = ({ name, gid, members }, change) => confirm({
 const userColumns = (change, query) => [
   {
     title: 'Name',
-    cell: ({ name }) => html`
+    cell: ({ name, provider }) => html`
       <strong>${isAdmin() ? html`<a href=${href('users', { name })}>${name}</a>` : name}</strong>
-      ${name === session.get().user && html` <${Badge} tone="info">You<//>`}`,
+      ${name === session.get().user && html` <${Badge} tone="info">You<//>`}
+      ${provider && html` <${ProviderBadge} ...${provider} />`}`,
   },
   { title: 'Role', cell: ({ role }) => ROLE_TITLES[role] ?? html`<span class="muted">Not signed in</span>` },
   { title: 'Last active', cell: (user) => html`<${Time} value=${user.lastActive} />` },
