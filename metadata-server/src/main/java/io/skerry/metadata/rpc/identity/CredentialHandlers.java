@@ -1,7 +1,5 @@
 package io.skerry.metadata.rpc.identity;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateCredential;
@@ -29,7 +27,6 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
@@ -59,7 +56,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// gRPC handlers for access tokens, devices and S3 keys (ADR 0049). Only a device or a browser
 /// session can create credentials, so a stolen token or key cannot be used to obtain others.
