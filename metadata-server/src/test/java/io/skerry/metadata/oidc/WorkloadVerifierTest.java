@@ -27,6 +27,7 @@ import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.WorkloadClaims;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +44,8 @@ final class WorkloadVerifierTest {
   private static final String SUBJECT = "system:serviceaccount:jobs:etl";
 
   private final JWK key = newKey("first");
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final String issuer = "http://127.0.0.1:" + server.getAddress().getPort();
   private final AtomicInteger fetches = new AtomicInteger();
   private volatile String published = new JWKSet(key).toString();

@@ -46,6 +46,7 @@ import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -205,11 +206,7 @@ class P5CaRotationTest {
     String oldMirror = admin.mirrors().createToken("demo", HOUR);
     String oldAccess = admin.createAccessToken("alice", "", HOUR).text();
     String follower = cluster.awaitLeader(0).equals("m2") ? "m3" : "m2";
-    TestIssuer issuer = new TestIssuer();
-    Path jwt = Files.writeString(directory.resolve("jwt"), issuer.token());
-    String oldAddress =
-        issuer.bind(admin, "alice", TokenScope.FULL).workload().orElseThrow().address();
-    WorkloadLogin workload = WorkloadLogin.login(oldAddress, jwt, TIMEOUT);
+    Workload workload = new Workload(admin);
     cluster.stop(follower);
     cluster.stop("s1");
     admin.keys().rotateCa(Duration.ZERO);
@@ -224,8 +221,7 @@ class P5CaRotationTest {
     assertEquals(List.of("alice"), admin.keys().ca().pendingUsers());
     forgedRenewalsAreListedAndRevocable(admin);
     String newAccess = admin.createAccessToken("alice", "", HOUR).text();
-    Files.writeString(jwt, issuer.token());
-    assertTrue(workload.renewIfDue().trust().isRotating());
+    assertTrue(workload.renew().isRotating());
     try (Skerry program =
         Skerry.connect(ClientConfig.ofToken(TokenLogin.login(oldAccess, TIMEOUT)))) {
       program.cluster().whoAmI();
@@ -233,12 +229,7 @@ class P5CaRotationTest {
       assertFails("revoked", program.cluster()::whoAmI);
     }
     TokenLogin.login(newAccess, TIMEOUT);
-    // A running workload has followed the rotation, and a new one needs the new address.
-    Files.writeString(jwt, issuer.token());
-    assertFalse(workload.renewIfDue().trust().isRotating());
-    assertFails("predates a CA rotation", () -> WorkloadLogin.login(oldAddress, jwt, TIMEOUT));
-    var binding = admin.credentials().listAll(CredentialKind.WORKLOAD).getFirst();
-    WorkloadLogin.login(binding.workload().orElseThrow().address(), jwt, TIMEOUT);
+    workload.assertOnlyNewLoginsNeedTheNewAddress();
     assertFails("predates a CA rotation", () -> JoinClient.join(oldJoin, List.of(), TIMEOUT));
     for (JoinToken token :
         List.of(JoinToken.parse(oldJoin), MirrorToken.parse(oldMirror).joinToken())) {
@@ -254,6 +245,33 @@ class P5CaRotationTest {
       alice.files().stat("/demo");
     }
     join(admin, Role.STORAGE, "s1", tlsDirectory("s1"));
+  }
+
+  private final class Workload {
+    private final TestIssuer issuer = new TestIssuer();
+    private final Path token = directory.resolve("jwt");
+    private final ClusterAdmin admin;
+    private final String oldAddress;
+    private final WorkloadLogin running;
+
+    Workload(ClusterAdmin admin) throws Exception {
+      this.admin = admin;
+      Files.writeString(token, issuer.token());
+      oldAddress = issuer.bind(admin, "alice", TokenScope.FULL).workload().orElseThrow().address();
+      running = WorkloadLogin.login(oldAddress, token, TIMEOUT);
+    }
+
+    TrustBundle renew() throws Exception {
+      Files.writeString(token, issuer.token());
+      return running.renewIfDue().trust();
+    }
+
+    void assertOnlyNewLoginsNeedTheNewAddress() throws Exception {
+      assertFalse(renew().isRotating());
+      assertFails("predates a CA rotation", () -> WorkloadLogin.login(oldAddress, token, TIMEOUT));
+      var binding = admin.credentials().listAll(CredentialKind.WORKLOAD).getFirst();
+      WorkloadLogin.login(binding.workload().orElseThrow().address(), token, TIMEOUT);
+    }
   }
 
   private void forgedRenewalsAreListedAndRevocable(ClusterAdmin admin) throws Exception {

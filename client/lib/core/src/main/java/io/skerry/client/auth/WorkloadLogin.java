@@ -3,7 +3,6 @@ package io.skerry.client.auth;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.transport.JoinCall;
-import io.skerry.client.spi.FailureText;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.JoinToken;
@@ -79,8 +78,9 @@ public final class WorkloadLogin implements Login {
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_TOKEN_BYTES + 1);
     } catch (IOException e) {
+      String reason = Files.exists(file) ? " is not readable" : " does not exist";
       throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, "", "cannot read the token: " + FailureText.describe(e), e);
+          ErrorCode.INVALID_ARGUMENT, "", "the token file " + file + reason, e);
     }
     String token = new String(bytes, StandardCharsets.US_ASCII).strip();
     if (bytes.length > MAX_TOKEN_BYTES || !JWT.matcher(token).matches()) {
