@@ -67,7 +67,7 @@ class FilesBrowserTest {
         .sendKeys(plan + "\n" + Files.write(local.resolve("teaser.mp4"), new byte[1 << 20]));
     browser.awaitText("2 of 2 files uploaded");
     drop("plan.md", FINAL);
-    browser.awaitText("Replace 1 file?");
+    browser.awaitText("1 file already exists");
     assertEquals(DRAFT, space.read("launch/plan.md"));
     browser.inspect("files");
     click("Replace", "Close uploads", "Version history of plan.md");

@@ -26,15 +26,22 @@ public final class ConsoleHandler extends Handler.Abstract {
   private static final String BEARER = "Bearer ";
   private static final int MAX_TICKETS = 16_384;
   private static final int MAX_TICKETS_PER_CLIENT = 100;
+  private static final int BYTES_PER_TICKET = 256;
+  private static final int MAX_TICKET_WEIGHT = 128;
   private static final Duration TICKET_LIFETIME = Duration.ofMinutes(1);
 
   record Token(String token) {}
 
   /// @param routes those whose client the download uses
-  private record Ticket(String session, Routes routes, Download download) {}
+  /// @param weight grows with the request, whose parameters the download retains
+  private record Ticket(String session, Routes routes, Download download, int weight) {}
 
   private final Cache<String, Ticket> tickets =
-      Caffeine.newBuilder().maximumSize(MAX_TICKETS).expireAfterWrite(TICKET_LIFETIME).build();
+      Caffeine.newBuilder()
+          .maximumWeight(MAX_TICKETS)
+          .weigher((String _, Ticket ticket) -> ticket.weight())
+          .expireAfterWrite(TICKET_LIFETIME)
+          .build();
   private final GatewayListener listener;
   private final Routes anonymous;
   private final Authenticator sessions;
@@ -167,7 +174,7 @@ public final class ConsoleHandler extends Handler.Abstract {
       try {
         Object result = run(access.routes(), route, call);
         return result instanceof Download download
-            ? newTicket(new Ticket(token, access.routes(), download))
+            ? newTicket(new Ticket(token, access.routes(), download, ticketWeight(request)))
             : result;
       } catch (IOException | RuntimeException e) {
         if (ApiException.of(e).isUnauthenticated()) {
@@ -187,10 +194,19 @@ public final class ConsoleHandler extends Handler.Abstract {
         : routes.limiter().run(() -> endpoint.handle(call));
   }
 
+  private static int ticketWeight(Request request) {
+    long bytes =
+        request.getHttpURI().getPathQuery().length() + Request.getContentBytesRead(request);
+    return (int) Math.min(1 + bytes / BYTES_PER_TICKET, MAX_TICKET_WEIGHT);
+  }
+
   private Map<String, String> newTicket(Ticket ticket) {
     String token = TokenStore.newToken();
     // Otherwise one caller, such as the visitor of a link, could displace everybody's tickets.
-    if (tickets.asMap().values().stream().filter(it -> it.routes().equals(ticket.routes())).count()
+    if (tickets.asMap().values().stream()
+            .filter(it -> it.routes().equals(ticket.routes()))
+            .mapToInt(Ticket::weight)
+            .sum()
         >= MAX_TICKETS_PER_CLIENT) {
       throw new ApiException(
           HttpStatus.TOO_MANY_REQUESTS_429, "BUSY", "Too many downloads are waiting; try again");

@@ -120,7 +120,7 @@ function Progress({ item }) {
     case 'failed':
       return ADVICE[error.code] ? `Not enough space. ${error.message}. ${ADVICE[error.code]}` : error.message;
     case 'done':
-      return `Uploaded ${printable(item.copy ? `as ${pathOf(item)}` : `to ${item.folder}`)}`;
+      return item.copy ? `Uploaded as ${printable(pathOf(item))}` : `Uploaded to ${printable(item.folder)}`;
     default:
       return STATE_TEXTS[state] ?? 'Waiting';
   }
@@ -176,7 +176,10 @@ function summary(inState) {
   const files = (...states) => inState(...states).filter(({ file }) => file).length;
   if (inState(...RUNNING).length) return `Uploading ${plural(files(...RUNNING), 'file')}`;
   const failed = inState('failed').length;
-  const uploaded = `${count(files('done', 'identical'))} of ${plural(files(...DISPLAY_ORDER), 'file')} uploaded`;
+  const total = files(...DISPLAY_ORDER);
+  const uploaded = total
+    ? `${count(files('done', 'identical'))} of ${plural(total, 'file')} uploaded`
+    : `${plural(inState('done').length, 'folder')} uploaded`;
   return failed ? `${uploaded}, ${count(failed)} failed` : uploaded;
 }
 
