@@ -40,6 +40,10 @@ class LinkBrowserTest {
       browser.click("Create link");
       String url = browser.find("#link-url").getText();
       browser.inspect("link-created");
+      browser.awaitText("People who have a link");
+      browser.resize(390, 800);
+      browser.screenshot("link-created-phone");
+      browser.resize(1360, 860);
 
       browser.driver().get(url);
       browser.fill("password", "wrong horse");

@@ -1,6 +1,5 @@
 package io.skerry.console.files;
 
-import io.skerry.client.LinkStatus;
 import io.skerry.client.NewLink;
 import io.skerry.client.Shares;
 import io.skerry.client.Skerry;
@@ -10,14 +9,12 @@ import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.CredentialKind;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /// Creates, lists and revokes share links.
 final class LinkRoutes {
-  /// @param links those that publish the path or something in it
-  /// @param refusal why the user cannot create one
-  record Links(List<LinkStatus> links, Optional<String> refusal) {}
+  /// @param refusal why the user cannot create a link
+  record Check(Optional<String> refusal) {}
 
   /// @param password empty for none
   record Creation(String path, int days, String password, String note) {}
@@ -35,15 +32,13 @@ final class LinkRoutes {
   }
 
   void register(Routes routes) {
-    routes.get("/api/links", call -> list(ClusterPath.of(call).text()));
+    routes.get("/api/links", call -> shares.links(ClusterPath.of(call).text()));
+    routes.get(
+        "/api/links/check", call -> new Check(shares.linkRefusal(ClusterPath.of(call).text())));
     routes.post("/api/links/create", call -> create(call.json(Creation.class)));
     routes.action(
         "/api/links/revoke",
         call -> credentials.revoke(CredentialKind.LINK, call.json(Revocation.class).id()));
-  }
-
-  private Links list(String path) throws SkerryException {
-    return new Links(shares.links(path), shares.linkRefusal(path));
   }
 
   private Created create(Creation request) throws SkerryException {

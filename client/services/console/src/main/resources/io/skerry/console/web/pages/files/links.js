@@ -48,6 +48,8 @@ const LinkRow = ({ link: { path, user, note, expires, password, revocable }, her
 /** The part of the share dialog that publishes a file or folder to people without an account. */
 export function LinkSection({ entry: { path }, onChange }) {
   const query = useQuery('/api/links', { path });
+  const check = useQuery('/api/links/check', { path }).data;
+  const refusal = check?.refusal;
   const [{ editing, busy, error }, setState] = useState({});
   const [urls, setUrls] = useState({});
   async function change(action, body) {
@@ -63,7 +65,7 @@ export function LinkSection({ entry: { path }, onChange }) {
     query.reload();
     onChange?.();
   }
-  const content = ({ links, refusal }) => html`
+  const content = (links) => html`
     ${links.length > 0 && html`
       <ul class="members" aria-label="Links">
         ${links.map((link) => html`
@@ -74,7 +76,7 @@ export function LinkSection({ entry: { path }, onChange }) {
     ${!refusal && editing && html`
       <${LinkForm} busy=${busy} onCreate=${(terms) => change('create', { path, ...terms })}
         onCancel=${() => setState({})} />`}
-    ${!refusal && !editing && html`
+    ${check && !refusal && !editing && html`
       <div class="row">
         <${Button} icon="link" onClick=${() => setState({ editing: true })}>New link<//>
         <span class="muted small">Anybody who has it can view and download.</span>
