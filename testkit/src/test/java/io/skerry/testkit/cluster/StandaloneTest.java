@@ -160,7 +160,8 @@ class StandaloneTest {
         Skerry admin = connect()) {
       server.start();
       assertArrayEquals(content(FILES), Contents.read(admin.files(), "/more/file"));
-      assertEquals(Optional.of("S3 endpoint: " + endpoint), server.gatewayStatus());
+      assertEquals("S3 endpoint: " + endpoint, server.gatewayStatus().getFirst());
+      assertTrue(server.gatewayStatus().getLast().startsWith("Console: http://127.0.0.1:"));
       revokeGateway(); // it has a new identity
     }
   }
