@@ -140,9 +140,15 @@ class TransferApiTest {
     URI uri = alice.console().uri();
     try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
       String request =
-          "POST /api/files/upload?tag=t&path=%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n"
-              .formatted(path, uri.getAuthority(), alice.session());
-      socket.getOutputStream().write((request + "Content-Length: 10\r\n\r\n012").getBytes(UTF_8));
+          String.join(
+              "\r\n",
+              "POST /api/files/upload?tag=t&path=" + path + " HTTP/1.1",
+              "Host: " + uri.getAuthority(),
+              "Authorization: Bearer " + alice.session(),
+              "Content-Length: 10",
+              "",
+              "012");
+      socket.getOutputStream().write(request.getBytes(UTF_8));
       socket.shutdownOutput();
       assertTrue(socket.getInputStream().read() > 0); // the handler has ended
     }
@@ -158,7 +164,7 @@ class TransferApiTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.files().quotas().set(folder, 9, 0);
       JsonNode early = piece(alice, folder + "/file", "t", 0, "").expect(507);
-      assertTrue(early.get("message").asText().endsWith("larger than the quota of 9 bytes"));
+      assertTrue(early.get("message").asText().endsWith("larger than the whole quota"));
       admin.files().quotas().set(folder, 12, 0);
     }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.FileReader;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -16,12 +15,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,15 +38,16 @@ import org.openqa.selenium.chromium.ChromiumNetworkConditions;
 @ExtendWith({SharedCluster.class, SharedBrowser.class})
 @ResourceLock(SharedBrowser.LOCK)
 class TransferBrowserTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String ATTACK = "localStorage.executed = 1";
 
-  /// Records the offset of every request that carries part of a large file.
+  /// Records the offset of every request that carries part of the video.
   private static final String RECORD_OFFSETS =
       """
       const { open, send } = XMLHttpRequest.prototype;
       window.offsets = [];
       XMLHttpRequest.prototype.open = function (method, url) {
-        this.offset = url.match(/offset=(\\d+)/)?.[1];
+        this.offset = url.match(/video.*offset=(\\d+)/)?.[1];
         open.call(this, method, url);
       };
       XMLHttpRequest.prototype.send = function (body) {
@@ -74,14 +76,7 @@ class TransferBrowserTest {
   @ResourceLock(TestSharedConsole.LOCK)
   void folderUploadSurvivesARestartAndAReload(LocalCluster cluster, @TempDir Path local)
       throws IOException {
-    Path folder = local.resolve("trip");
-    Files.createDirectories(folder.resolve("notes/empty"));
-    for (int i = 0; i < 300; i++) {
-      Files.writeString(folder.resolve("notes/" + i + ".txt"), "old");
-    }
-    byte[] video = new byte[17 << 20];
-    new Random(1).nextBytes(video);
-    Files.write(folder.resolve("video.mp4"), video);
+    Path folder = createTrip(local);
     ListenAddress address;
     try (TestSharedConsole first = new TestSharedConsole(cluster)) {
       var socket = new InetSocketAddress(first.url().getHost(), first.url().getPort());
@@ -101,28 +96,52 @@ class TransferBrowserTest {
     try (var _ = new TestSharedConsole(cluster, GatewayListener.of(address))) {
       browser.awaitNoText("The upload will continue by itself");
       awaitVideoProgress();
-      browser.awaitText("Uploading 1 file");
+      browser.awaitText("Uploading 2 files");
       browser.driver().navigate().refresh();
       browser.driver().deleteNetworkConditions();
-      changeInPlace(folder.resolve("notes/1.txt"));
-      changeInPlace(folder.resolve("notes/2.txt"));
+      await().atMost(TIMEOUT).until(() -> space.files().space("atelier").contentBytes() > 50_000);
+      changeInPlace(folder, "notes/1.txt", "notes/2.txt", "edited.mp4");
       script(RECORD_OFFSETS);
       drop(folder);
-      browser.awaitText("299 of 301 files uploaded");
+      browser.awaitText("300 of 302 files uploaded");
       browser.awaitText("2 files already exist");
       assertEquals(true, script("return offsets[0] > 0"), "resumed");
       browser.inspect("uploads-conflict");
       browser.click("Keep both");
-      browser.awaitText("301 of 301 files uploaded");
+      browser.awaitText("302 of 302 files uploaded");
+      assertArchiveMatches(folder, local);
     } finally {
       browser.driver().deleteNetworkConditions();
     }
 
     assertEquals("old", space.read("trip/notes/1.txt"));
     assertEquals("new", space.read("trip/notes/1 (2).txt"));
-    assertTrue(space.files().stat(space.path("trip/notes/empty")).isDirectory());
-    try (FileReader reader = space.files().open(space.path("trip/video.mp4"))) {
-      assertArrayEquals(video, reader.stream().readAllBytes());
+  }
+
+  private static Path createTrip(Path local) throws IOException {
+    Path folder = local.resolve("trip");
+    Files.createDirectories(folder.resolve("notes/empty"));
+    for (int i = 0; i < 300; i++) {
+      Files.writeString(folder.resolve("notes/" + i + ".txt"), "old");
+    }
+    byte[] video = new byte[17 << 20];
+    new Random(1).nextBytes(video);
+    Files.write(folder.resolve("video.mp4"), video);
+    Files.write(folder.resolve("edited.mp4"), video);
+    return folder;
+  }
+
+  private static void assertArchiveMatches(Path folder, Path downloads) throws IOException {
+    browser.downloadTo(downloads);
+    browser.click("Download trip");
+    Path archive = downloads.resolve("trip.zip");
+    await().atMost(TIMEOUT).until(() -> Files.exists(archive) && Files.size(archive) > 0);
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      assertTrue(zip.getEntry("trip/notes/empty/").isDirectory());
+      for (String name : List.of("video.mp4", "edited.mp4", "notes/299.txt")) {
+        byte[] stored = zip.getInputStream(zip.getEntry("trip/" + name)).readAllBytes();
+        assertArrayEquals(Files.readAllBytes(folder.resolve(name)), stored, name);
+      }
     }
   }
 
@@ -146,8 +165,7 @@ class TransferBrowserTest {
     awaitImage(".markdown img", 240);
     assertEquals(
         List.of("https://example.com/", "#/files?path=/atelier/hostile/report.pdf"),
-        script(
-            "return [...document.querySelectorAll('.markdown a')].map((a) => a.attributes.href.value)"));
+        script("return [...document.querySelectorAll('.markdown a')].map(a => a.hash || a.href)"));
     assertEquals(1L, script("return document.querySelectorAll('.markdown img').length"));
     browser.inspect("preview-markdown");
 
@@ -214,7 +232,7 @@ class TransferBrowserTest {
 
   private static void awaitImage(String selector, int width) {
     await()
-        .atMost(Duration.ofSeconds(60))
+        .atMost(TIMEOUT)
         .until(() -> ("" + width).equals(browser.find(selector).getDomProperty("naturalWidth")));
   }
 
@@ -223,9 +241,12 @@ class TransferBrowserTest {
   }
 
   /// Keeps the size and the modification time.
-  private static void changeInPlace(Path file) throws IOException {
-    FileTime time = Files.getLastModifiedTime(file);
-    Files.setLastModifiedTime(Files.writeString(file, "new"), time);
+  private static void changeInPlace(Path folder, String... names) throws IOException {
+    for (String name : names) {
+      Path file = folder.resolve(name);
+      FileTime time = Files.getLastModifiedTime(file);
+      Files.setLastModifiedTime(Files.writeString(file, "new", StandardOpenOption.WRITE), time);
+    }
   }
 
   private static void throttle() {

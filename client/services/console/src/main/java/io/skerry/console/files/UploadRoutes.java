@@ -200,9 +200,7 @@ final class UploadRoutes {
     long quota = files.space(path.parent().text()).quotaBytes();
     if (quota > 0 && size > quota) {
       throw SkerryException.of(
-          ErrorCode.QUOTA_EXCEEDED,
-          path.text(),
-          "The file is larger than the quota of " + quota + " bytes");
+          ErrorCode.QUOTA_EXCEEDED, path.text(), "The file is larger than the whole quota");
     }
   }
 

@@ -24,7 +24,7 @@ const STATE_ICONS = {
 };
 const STATE_TEXTS = { canceled: 'Canceled', skipped: 'Skipped', identical: 'Already uploaded' };
 const ADVICE = {
-  QUOTA_EXCEEDED: 'Delete files and empty the trash, or ask an administrator for a larger quota.',
+  QUOTA_EXCEEDED: 'Free some space, or ask an administrator for a larger quota.',
   NO_SPACE: 'Ask an administrator to add storage.',
 };
 
