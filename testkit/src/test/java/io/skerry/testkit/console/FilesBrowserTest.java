@@ -245,7 +245,7 @@ class FilesBrowserTest {
     click("Close");
 
     try (TestConsole bob = new TestConsole(cluster, "bob")) {
-      new TestNamespace("demo", bob.skerry().files()).write("of-bob/a.txt", "own");
+      space.files().setMode(space.fill("inbox", List.of("a.txt")), 0777);
       browser.signIn(bob);
       browser.awaitText("From alice · Can view");
       browser.inspect("files-landing");
@@ -258,14 +258,14 @@ class FilesBrowserTest {
         assertFalse(browser.text().contains(control), control);
       }
       browser.inspect("files-phone");
-      click("Copy", "All places", "demo", "of-bob", "Copy here");
+      click("Copy", "All places", "studio", "inbox", "Copy here");
       browser.awaitText("The name is in use");
       browser.inspect("files-conflict");
       click("Continue");
       browser.awaitText("Copied 2 items");
       assertEquals(
           List.of("a (2).txt", "a.txt", "b.txt"),
-          space.files().list("/demo/of-bob").toList().stream().map(FileStatus::name).toList());
+          space.files().list("/studio/inbox").toList().stream().map(FileStatus::name).toList());
     }
   }
 
