@@ -89,14 +89,13 @@ def start_browser():
         os.killpg(driver.pid, signal.SIGKILL)
 
 
-def measure_listing(browser, url):
-    browser.devtools("Page.addScriptToEvaluateOnNewDocument", source=PAINT_PROBE)
+def measure(browser, name, url):
     millis = []
     for _ in range(PAGE_LOADS):
         browser.load(url)
         millis.append(wait_for("the first page", lambda: browser.evaluate("window.paintedMillis")))
     rows = browser.evaluate("document.querySelectorAll('.listing tbody tr').length")
-    print(f"first page of {rows} rows, including loading the application: {millis[0]:.0f} ms at first, "
+    print(f"{name}, {rows} rows, including loading the application: {millis[0]:.0f} ms at first, "
           f"then a median of {statistics.median(millis[1:]):.0f} ms")
 
 
@@ -155,7 +154,10 @@ def main():
     with start_browser() as browser:
         browser.load(link)
         browser.find(".sidebar")
-        measure_listing(browser, f"{demo}/large")
+        browser.devtools("Page.addScriptToEvaluateOnNewDocument", source=PAINT_PROBE)
+        measure(browser, "first page", f"{demo}/large")
+        measure(browser, "sorted by time", f"{demo}/large&sort=-time")
+        measure(browser, "search", f"{demo}/tree&q=needle")
         round_trip(browser, demo)
 
 

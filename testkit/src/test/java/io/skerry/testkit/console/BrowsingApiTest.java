@@ -109,7 +109,8 @@ class BrowsingApiTest {
     share(ivan, team, "user:ivan", "writer").expect(403);
 
     share(hana, team, "user:ivan", "writer").ok();
-    assertEquals(Set.of("write", "removeAny"), abilities(ivan, team));
+    mkdir(ivan, team, "own").ok();
+    assertEquals(Set.of("write", "removeAny"), abilities(ivan, team + "/own"));
     assertEquals(1, done(ivan, false, "/home/ivan", item(ivan, team + "/plan", true, "")));
     assertEquals(
         0, ivan.post("/api/trash/empty", Map.of("path", team)).ok().get("deleted").asInt());

@@ -141,16 +141,16 @@ final class AccessRoutes {
     NamespaceStatus namespace = path.settings(skerry);
     NamespaceRole role = namespace.roleOf(user);
     boolean manage = role == NamespaceRole.OWNER;
-    boolean writer = role.includes(NamespaceRole.WRITER);
     boolean owns = status.uid() == user.uid();
-    ClusterPath top = new ClusterPath(existing.names().stream().limit(2).toList());
+    // Everybody is a writer in the namespaces of home directories and buckets.
+    boolean member = role.includes(NamespaceRole.WRITER) && !isGuest(user, existing);
     return new Access(
         (status.isDirectory() ? path : existing.parent()).text(),
         !status.isHistory() && isPermitted(() -> canWrite(user, status)),
         (status.mode() & STICKY) == 0 || owns || user.role().equals(Optional.of(Role.ADMIN)),
         manage,
-        status.isDirectory() && !status.isHistory() && (manage || (writer && owns)),
-        manage || (writer && !isGuest(user, top)),
+        status.isDirectory() && !status.isHistory() && (manage || (member && owns)),
+        manage || member,
         manage
             || (role != NamespaceRole.NONE
                 && isPermitted(() -> !files.snapshots().list(namespace.name()).isEmpty())));
@@ -169,8 +169,9 @@ final class AccessRoutes {
     return true;
   }
 
-  /// Returns whether a top-level directory is another user's home directory or bucket.
-  private boolean isGuest(UserAccount user, ClusterPath top) throws SkerryException {
+  /// Returns whether a path is in another user's home directory or bucket.
+  private boolean isGuest(UserAccount user, ClusterPath path) throws SkerryException {
+    ClusterPath top = new ClusterPath(path.names().stream().limit(2).toList());
     return List.of(HomeNamespace.NAME, BucketNamespace.NAME).contains(top.namespace())
         && files.stat(top.text()).uid() != user.uid();
   }

@@ -110,7 +110,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
     return html`<ul class="members" aria-label="Shares">${shares.map((share) => member(share))}</ul>`;
   }
   const reason = type === 'directory'
-    ? 'The owner of this folder can share it with others.'
+    ? 'You may not share this folder with other users or groups.'
     : 'To share a file with users or groups, share the folder that contains it.';
   return html`
     <section class="stack">
