@@ -35,6 +35,7 @@ import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.rpc.KeyServiceGrpc;
+import io.skerry.proto.rpc.LinkServiceGrpc;
 import io.skerry.proto.rpc.ListTrashRequest;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.MirrorServiceGrpc;
@@ -99,6 +100,7 @@ final class RandomCallsTest {
           FeedServiceGrpc.getServiceDescriptor(),
           ClusterServiceGrpc.getServiceDescriptor(),
           CredentialServiceGrpc.getServiceDescriptor(),
+          LinkServiceGrpc.getServiceDescriptor(),
           GatewayServiceGrpc.getServiceDescriptor(),
           MirrorServiceGrpc.getServiceDescriptor(),
           SyncJobServiceGrpc.getServiceDescriptor(),

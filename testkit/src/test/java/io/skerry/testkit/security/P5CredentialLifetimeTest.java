@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Keys;
@@ -37,7 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: S3 keys and devices survive key rotations and a restore, and nothing unlisted does.
+/// P5: S3 keys and devices survive key rotations and a restore, and nothing unlisted does. Share
+/// links survive only the rotations.
 @Tag("e2e")
 class P5CredentialLifetimeTest {
   @TempDir Path directory;
@@ -61,6 +63,8 @@ class P5CredentialLifetimeTest {
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
         assertRevokedGatewayLosesAccessAndEndpoint(cluster, cli, key);
 
+        ConsoleGateway console = client.files().extension(ConsoleGateway.class);
+        String link = newLink(console, alice);
         rotateMasterKey(cli, admin);
         rotateMacSecret(admin);
         try (Skerry signer = connect(gateway, key)) {
@@ -72,6 +76,7 @@ class P5CredentialLifetimeTest {
         }
         assertEquals(deviceId(device), currentDevice(alice), "renewal must keep the device");
 
+        assertLinkWorks(console, link);
         Path backup = directory.resolve("backup");
         admin.cluster().backups().create(backup, Duration.ofHours(1));
         NewS3Key laterKey = newKey(alice, TokenScope.FULL);
@@ -81,12 +86,29 @@ class P5CredentialLifetimeTest {
         assertEquals("alice", gateway.authenticate(sign(key)).user());
         assertEquals(deviceId(device), currentDevice(alice));
         assertRefused(ErrorCode.NOT_FOUND, () -> gateway.authenticate(sign(laterKey)));
+        assertRefused(ErrorCode.NOT_FOUND, () -> console.openLink(link));
         try (Skerry unlisted = Skerry.connect(laterDevice)) {
           String reason =
               assertRefused(ErrorCode.UNAUTHENTICATED, () -> unlisted.files().stat("/s3/b"));
           assertTrue(reason.contains("joined after the backup"), reason);
         }
       }
+    }
+  }
+
+  /// Returns the secret of a link to a file.
+  private static String newLink(ConsoleGateway console, Skerry owner) throws SkerryException {
+    assertRefused(
+        ErrorCode.NOT_SUPPORTED, () -> owner.files().shares().createLink("/s3/b", TIMEOUT, "", ""));
+    console.register("https://console.example");
+    String url = owner.files().shares().createLink("/s3/b", Duration.ZERO, "", "").url();
+    return url.substring(url.lastIndexOf('/') + 1);
+  }
+
+  private static void assertLinkWorks(ConsoleGateway console, String secret) throws IOException {
+    ConsoleGateway.OpenLink link = console.openLink(secret);
+    try (Skerry visitor = link.client()) {
+      assertEquals(300_000, Contents.read(visitor.files(), link.path()).length);
     }
   }
 

@@ -81,7 +81,8 @@ class P5ScopedCallsTest {
           "ClusterService/ListServers",
           "ClusterService/ListUsers",
           "ClusterService/WhoAmI",
-          "CredentialService/ListCredentials");
+          "CredentialService/ListCredentials",
+          "LinkService/ListLinks");
 
   /// These can succeed although the request names a file outside: they ignore it, or report an
   /// error for each entry.

@@ -50,7 +50,6 @@ public final class LinkHandlers implements BindableService {
   private static final int PAGE_SIZE = 500;
   private static final Set<ErrorCode> REFUSALS =
       Set.of(
-          ErrorCode.ROLE_REFUSED,
           ErrorCode.NOT_SUPPORTED,
           ErrorCode.NOT_PERMITTED,
           ErrorCode.PERMISSION_DENIED,

@@ -10,7 +10,7 @@ import { Name } from './names.js';
 
 const LIFETIMES = [[1, '1 day'], [7, '7 days'], [30, '30 days'], [90, '90 days'], [365, '1 year']];
 
-function LinkForm({ busy, onCreate, onCancel }) {
+function LinkForm({ isFile, busy, onCreate, onCancel }) {
   function submit(event) {
     event.preventDefault();
     const { days, password, note } = Object.fromEntries(new FormData(event.target));
@@ -18,6 +18,11 @@ function LinkForm({ busy, onCreate, onCancel }) {
   }
   return html`
     <form class="stack" onSubmit=${submit}>
+      <p class="muted small">
+        ${isFile
+          ? 'The link serves the newest content. It ends if the file is renamed, moved or deleted.'
+          : 'The link includes everything in the folder that you can read, also what is added later.'}
+      </p>
       <${Field} label="Expires after" name="days" options=${LIFETIMES} initial="7" />
       <${Field} label="Password (optional)" name="password" type="password" minlength="8" maxlength="256"
         autocomplete="new-password" hint="At least 8 characters. Send it separately from the link." />
@@ -46,7 +51,7 @@ const LinkRow = ({ link: { path, user, note, expires, password, revocable }, her
   </li>`;
 
 /** The part of the share dialog that publishes a file or folder to people without an account. */
-export function LinkSection({ entry: { path }, onChange }) {
+export function LinkSection({ entry: { path, type }, onChange }) {
   const query = useQuery('/api/links', { path });
   const check = useQuery('/api/links/check', { path }).data;
   const refusal = check?.refusal;
@@ -74,8 +79,8 @@ export function LinkSection({ entry: { path }, onChange }) {
       </ul>`}
     ${refusal && html`<p class="muted small">${capitalize(refusal)}.</p>`}
     ${!refusal && editing && html`
-      <${LinkForm} busy=${busy} onCreate=${(terms) => change('create', { path, ...terms })}
-        onCancel=${() => setState({})} />`}
+      <${LinkForm} isFile=${type !== 'directory'} busy=${busy}
+        onCreate=${(terms) => change('create', { path, ...terms })} onCancel=${() => setState({})} />`}
     ${check && !refusal && !editing && html`
       <div class="row">
         <${Button} icon="link" onClick=${() => setState({ editing: true })}>New link<//>
