@@ -27,10 +27,10 @@ function SharedSignIn() {
     ${failure && html`<${Notice} tone="warn">${failure}. <${Button} small onClick=${begin}>Retry<//><//>`}
     ${authorization && html`
       <${Button} kind="primary" id="sso" onClick=${() => visitProvider(authorization)}>
-        Sign in with ${new URL(authorization.url).hostname}
+        Sign in with your company account
       <//>`}
     <p class="muted">
-      ${authorization ? 'Without an account there, open' : 'Open'} the link in your invitation, or ask for a new one.
+      ${authorization ? 'Without one, open' : 'Open'} the link in your invitation, or ask for a new one.
       If one of your devices is already connected, this command prints a link:
     </p>
     <${CommandLine} text="skerry console link" />`;
