@@ -1,6 +1,7 @@
 package io.skerry.testkit.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -75,5 +76,8 @@ class ProviderBrowserTest {
     browser.awaitText("Upload");
     browser.click("Sign out");
     browser.awaitText("You have signed out");
+    browser.find("#sso").click();
+    browser.find("[name=username]");
+    assertTrue(String.valueOf(browser.driver().getCurrentUrl()).endsWith("&prompt=login"));
   }
 }

@@ -3,6 +3,7 @@ import { createStore } from './store.js';
 
 // Not a cookie: browsers send cookies to every port of a host.
 const TOKEN_KEY = 'skerry.session';
+const SIGNED_OUT_KEY = 'skerry.signed-out';
 
 /** `{ user, role, cluster }` when signed in, `{ reason }` when signed out, and undefined at startup. */
 export const session = createStore();
@@ -79,7 +80,12 @@ export async function download(path, params, body) {
   Object.assign(document.createElement('a'), { href: url, download: '' }).click();
 }
 
-export const adoptSession = (token) => localStorage.setItem(TOKEN_KEY, token);
+export function adoptSession(token) {
+  localStorage.removeItem(SIGNED_OUT_KEY);
+  localStorage.setItem(TOKEN_KEY, token);
+}
+
+export const hasSignedOut = () => localStorage.getItem(SIGNED_OUT_KEY) !== null;
 
 function endSession(reason) {
   localStorage.removeItem(TOKEN_KEY);
@@ -111,6 +117,7 @@ export async function unlockLink(password) {
 }
 
 export async function signOut() {
+  localStorage.setItem(SIGNED_OUT_KEY, 'yes');
   const failure = await post('/api/logout').then(() => null, (error) => error);
   const unconfirmed = failure && failure.status !== 401 && site.get().shared;
   endSession(unconfirmed

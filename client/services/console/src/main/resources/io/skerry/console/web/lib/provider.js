@@ -1,6 +1,6 @@
 // Signs in through the identity provider. Only this tab knows the state and the verifier, so a response that it did not
 // ask for, such as an attacker's own, is never redeemed.
-import { adoptSession, post, signIn, site } from './api.js';
+import { adoptSession, hasSignedOut, post, signIn, site } from './api.js';
 
 const PENDING_KEY = 'skerry.sign-in';
 
@@ -9,7 +9,8 @@ export function visitProvider({ url, state, verifier }) {
   // The provider returns to the console's configured address, which could not read this origin's storage.
   if (home.origin !== location.origin) return location.assign(`${home.origin}/${location.hash}`);
   sessionStorage.setItem(PENDING_KEY, JSON.stringify({ state, verifier, page: location.hash.slice(1) }));
-  location.assign(url);
+  // The provider's own session would let the next person at this computer in with one click.
+  location.assign(hasSignedOut() ? `${url}&prompt=login` : url);
 }
 
 async function redeem(response) {
