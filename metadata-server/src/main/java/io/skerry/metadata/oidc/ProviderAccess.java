@@ -10,13 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /// Holds the client of the configured provider, and remembers whether its calls fail. Thread-safe.
 public final class ProviderAccess implements AutoCloseable {
   private final KeyRing keys;
-  private final AtomicReference<Optional<Connection>> current =
-      new AtomicReference<>(Optional.empty());
+  private volatile Optional<Connection> current = Optional.empty();
   private volatile Optional<String> problem = Optional.empty();
 
   public ProviderAccess(KeyRing keys) {
@@ -28,7 +26,7 @@ public final class ProviderAccess implements AutoCloseable {
 
   /// Returns the connection for the current row. May block on a key service.
   public Connection connect(IdentityProvider row) throws ProviderException {
-    Optional<Connection> cached = current.get().filter(it -> it.row().equals(row));
+    Optional<Connection> cached = current.filter(it -> it.row().equals(row));
     if (cached.isPresent()) {
       return cached.get();
     }
@@ -36,7 +34,7 @@ public final class ProviderAccess implements AutoCloseable {
     var client = new ProviderClient(row.settings(), unwrap(key, row.clientSecret()));
     Connection connection = new Connection(row, client, key);
     // The previous client may be in use. Its threads end once it is unreachable.
-    current.set(Optional.of(connection));
+    current = Optional.of(connection);
     return connection;
   }
 
@@ -78,6 +76,6 @@ public final class ProviderAccess implements AutoCloseable {
 
   @Override
   public void close() {
-    current.getAndSet(Optional.empty()).ifPresent(it -> it.client().close());
+    current.ifPresent(it -> it.client().close());
   }
 }

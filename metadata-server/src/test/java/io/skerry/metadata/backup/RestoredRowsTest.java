@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.codec.SampleRows;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.metadata.model.chunk.Garbage;
@@ -47,6 +49,13 @@ class RestoredRowsTest {
         SampleRows.ALL.stream().filter(Dentry.class::isInstance).toList(), restored(Dentry.class));
     assertEquals(
         SampleRows.ALL.stream().filter(Extent.class::isInstance).toList(), restored(Extent.class));
+  }
+
+  @Test
+  void accountsKeepTheirLeasesButNotTheirRefreshTokens() {
+    assertEquals(1, restored(IdentityProvider.class).size());
+    ProviderAccount account = (ProviderAccount) restored(ProviderAccount.class).getFirst();
+    assertEquals(new ProviderAccount.Lease(7, List.of("eng"), ""), account.lease());
   }
 
   @Test

@@ -41,10 +41,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -394,7 +396,7 @@ class SignOnTest {
     CliRun laptop = device(signIn("max"), Role.USER);
     laptop.succeed("mkdir", "/demo/open/max");
     Path folder = Files.createDirectory(directory.resolve("folder"));
-    AtomicReference<SyncStatus> status = startSync(laptop, folder);
+    Supplier<SyncStatus> status = startSync(laptop, folder);
     await().atMost(TIMEOUT).until(() -> status.get().state() == SyncStatus.State.IDLE);
 
     provider.disable("max");
@@ -417,7 +419,7 @@ class SignOnTest {
         .until(() -> admin.files().stat("/demo/open/max/edit").size() == "offline".length());
   }
 
-  private AtomicReference<SyncStatus> startSync(CliRun device, Path folder) throws IOException {
+  private Supplier<SyncStatus> startSync(CliRun device, Path folder) throws IOException {
     AtomicReference<SyncStatus> latest = new AtomicReference<>(SyncStatus.INITIAL);
     var target =
         new ContinuousSync.Folder(
@@ -439,6 +441,6 @@ class SignOnTest {
           thread.join();
           sync.close();
         });
-    return latest;
+    return () -> Objects.requireNonNull(latest.get());
   }
 }
