@@ -111,8 +111,10 @@ public final class ProviderAccounts {
     Optional<ProviderAccount> account = of(state, user);
     if (account.filter(it -> it.standing() == ProviderAccount.Standing.BLOCKED).isPresent()) {
       throw notPermitted(
-          "%1$s signs in through the identity provider and was revoked; first run: skerry sso link %1$s"
-              .formatted(user));
+          user
+              + " signs in through the identity provider and was revoked; first run:"
+              + " skerry sso link "
+              + user);
     }
     if (account
         .filter(it -> !it.mayHave(role, state.get(IdentityProvider.singletonKey())))

@@ -93,7 +93,8 @@ public final class SsoConfigure extends Subcommand {
       paramLabel = "SCOPE",
       split = ",",
       description =
-          "Scopes to request (default: those of openid, profile, email, offline_access and groups that the provider offers).")
+          "Scopes to request (default: those of openid, profile, email, offline_access and groups"
+              + " that the provider offers).")
   private List<String> scopes = List.of();
 
   @Option(
@@ -107,7 +108,8 @@ public final class SsoConfigure extends Subcommand {
       names = "--lease",
       paramLabel = "DURATION",
       description =
-          "How long an account works after the provider last confirmed it, from 1m to 24h (default: 24h).")
+          "How long an account works after the provider last confirmed it, from 1m to 24h"
+              + " (default: 24h).")
   private String lease = "24h";
 
   @Option(names = "--json", description = "Print a JSON object.")

@@ -43,7 +43,8 @@ public final class UserDelete extends AdminCommand {
     user.provider()
         .map(
             it ->
-                "this person cannot sign in again until you create a user and run: skerry sso link NAME "
+                "this person cannot sign in again until you create a user and run:"
+                    + " skerry sso link NAME "
                     + it.subject())
         .ifPresent(terminal()::note);
   }

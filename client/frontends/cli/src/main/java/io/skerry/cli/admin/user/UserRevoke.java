@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
     header = "Revoke all certificates and tokens of a user.",
     description = {
       "Takes effect within a minute. Files and permissions are unchanged, and the user can rejoin"
-          + " with a new token. An account from the identity provider stays blocked until skerry sso link."
+          + " with a new token. An account from the identity provider stays blocked until"
+          + " skerry sso link."
     },
     footer = {
       "  skerry --as admin user revoke carol",
