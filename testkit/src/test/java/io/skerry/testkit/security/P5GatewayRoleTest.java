@@ -66,12 +66,19 @@ class P5GatewayRoleTest {
       ClusterService/ListServers
       ClusterService/RenewCertificate
       ClusterService/WhoAmI
+      GatewayService/AuthenticateBrowser
       GatewayService/AuthenticateKey
+      GatewayService/AuthenticateLink
+      GatewayService/BeginSignIn
+      GatewayService/CreateSession
       GatewayService/FindBucket
+      GatewayService/FinishSignIn
       GatewayService/GetBucketCors
       GatewayService/IssueTemporaryKey
       GatewayService/ListBuckets
       GatewayService/RegisterGateway
+      GatewayService/SignOut
+      GatewayService/UnlockLink
       """;
 
   private static final String PERMITTED_FOR_LINKS =
