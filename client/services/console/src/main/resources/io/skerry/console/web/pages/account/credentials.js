@@ -63,7 +63,7 @@ const KINDS = [
 
 const kindOf = (credential) => KINDS.find(({ id }) => id === credential.kind);
 const pathOf = ({ scope }) => scope.path || (scope.namespace && `/${scope.namespace}${scope.directory ? '/…' : ''}`);
-const nameOf = (it) => it.note || (it.kind === 'link' && pathOf(it)) || it.id;
+const nameOf = (it) => it.note || it.workload?.claims.subject || (it.kind === 'link' && pathOf(it)) || it.id;
 
 function describe(it) {
   const owner = it.user === session.get().user ? '' : ` of ${it.user}`;
