@@ -101,8 +101,9 @@ class AccountApiTest {
     files.shares().add(path, "user:bob", NamespaceRole.READER, _ -> {});
     String link = files.shares().createLink(path, Duration.ofDays(1), "", "").link().id();
     heidi.post("/api/users/delete", Map.of("name", "bob")).expect(403);
+    heidi.post("/api/logout", Map.of()).ok();
 
-    assertEquals(List.of("SignIn"), actions("user", "account-heidi", "result", "done"));
+    assertEquals(List.of("SignOut", "SignIn"), actions("user", "account-heidi", "result", "done"));
     assertEquals(List.of("DeleteUser"), actions("user", "account-heidi", "result", "denied"));
     assertEquals(List.of("CreateLink", "SetShare"), actions("text", "/AUDITED/a\\x{a}b"));
     assertEquals(List.of(), actions("text", link, "until", "2020-01-01T00:00:00Z"));

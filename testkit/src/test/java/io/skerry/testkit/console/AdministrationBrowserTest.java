@@ -12,6 +12,9 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.Profile;
+import io.skerry.client.config.Profiles;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
@@ -29,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -218,6 +222,28 @@ class AdministrationBrowserTest {
       submit("Revoke phone backup", "Revoke");
       browser.awaitNoText("phone backup");
     }
+  }
+
+  @Test
+  void operatorHasNoControls(LocalCluster cluster, @TempDir Path home) throws IOException {
+    CliRun.ofNewOperator(cluster, home, "browser-operator");
+    Profile profile = new Profiles(new ProcessEnvironment(Map.of(), home, home)).defaultProfile();
+    try (TestConsole operator = new TestConsole(profile.clientConfig(Optional.empty()))) {
+      browser.signIn(operator);
+      Map.of("nodes", "s1", "nodes?tab=work", "repair", "namespaces?name=demo", "Everybody")
+          .forEach(this::assertNoButtons);
+      assertNoButtons("users", "browser-operator");
+      assertFalse(browser.find(".sidebar").getText().matches("(?s).*(Files|Audit).*"));
+    }
+  }
+
+  private void assertNoButtons(String page, String row) {
+    browser.open(page);
+    browser.awaitRow(row);
+    String query =
+        "return [...document.querySelectorAll('main button:not([aria-expanded])')]"
+            + ".map((it) => it.ariaLabel ?? it.innerText)";
+    assertEquals(List.of(), browser.driver().executeScript(query), page);
   }
 
   @Test

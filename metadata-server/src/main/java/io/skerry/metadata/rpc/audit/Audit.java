@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
+import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
@@ -226,7 +227,9 @@ public final class Audit implements ServerInterceptor {
 
     @Override
     public void close(Status status, Metadata trailers) {
-      if (!isDenied(status) && subjects.isEmpty() && batchResults.isEmpty()) {
+      if ((!isDenied(status) || isCleanupAfterSignOut(status))
+          && subjects.isEmpty()
+          && batchResults.isEmpty()) {
         super.close(status, trailers);
         return;
       }
@@ -236,6 +239,14 @@ public final class Audit implements ServerInterceptor {
             write(status.isOk() ? successResult : failure(status));
             super.close(status, trailers);
           });
+    }
+
+    /// Every client tries to end its sessions when it closes, even if its credential has ended.
+    private boolean isCleanupAfterSignOut(Status status) {
+      return status.getCode() == Status.Code.UNAUTHENTICATED
+          && getMethodDescriptor()
+              .getFullMethodName()
+              .equals(SessionServiceGrpc.getEndSessionMethod().getFullMethodName());
     }
 
     void writeIfAudited(String result) {

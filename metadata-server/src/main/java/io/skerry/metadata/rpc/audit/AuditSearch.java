@@ -39,14 +39,14 @@ final class AuditSearch {
             && record.getTimeMicros() < until(request)
             && (request.getOutcome() == WireAuditOutcome.AUDIT_OUTCOME_UNSPECIFIED
                 || request.getOutcome() == record.getOutcome())
-            && (request.getUser().isEmpty() || request.getUser().equals(user(record)))
+            && (request.getUser().isEmpty() || isBy(record, request.getUser()))
             && words.stream().allMatch(text(record)::contains);
   }
 
-  /// Returns the name in a principal such as `user/alice as uid 7`.
-  private static String user(AuditRecordInfo record) {
+  /// Matches `alice` and `user/alice` with a principal such as `user/alice as uid 7`.
+  private static boolean isBy(AuditRecordInfo record, String user) {
     String principal = record.getPrincipal().split(" ", 2)[0];
-    return principal.substring(principal.indexOf('/') + 1);
+    return principal.equals(user) || principal.endsWith('/' + user);
   }
 
   private static String text(AuditRecordInfo it) {

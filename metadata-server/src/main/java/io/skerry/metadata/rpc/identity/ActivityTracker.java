@@ -46,8 +46,10 @@ public final class ActivityTracker implements ServerInterceptor {
 
   private static final Set<String> BACKGROUND_METHODS =
       Set.of(
+          ClusterServiceGrpc.getDescribeClusterMethod().getFullMethodName(),
           ClusterServiceGrpc.getListServersMethod().getFullMethodName(),
           ClusterServiceGrpc.getRenewCertificateMethod().getFullMethodName(),
+          GatewayServiceGrpc.getFindBucketMethod().getFullMethodName(),
           GatewayServiceGrpc.getRegisterGatewayMethod().getFullMethodName(),
           SyncJobServiceGrpc.getReportSyncJobMethod().getFullMethodName());
 

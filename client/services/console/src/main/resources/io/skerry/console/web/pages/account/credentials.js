@@ -121,6 +121,10 @@ const columns = (kind, change) => [
       </p>
       ${nameOf(it) !== it.id && html`<code class="muted">${it.id}</code>`}`,
   },
+  kind.id === 'workload' && {
+    title: 'Subject',
+    cell: ({ workload: { claims } }) => html`<p>${claims.subject}</p><p class="muted small">${claims.issuer}</p>`,
+  },
   { title: 'Access', cell: access },
   { title: 'Created', cell: (it) => html`<${Time} value=${it.created} />` },
   { title: 'Last active', cell: (it) => html`<${Time} value=${it.current ? Date.now() : it.lastActive} />` },
