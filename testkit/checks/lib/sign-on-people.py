@@ -47,8 +47,9 @@ def api(url, body=None, token="", method=None):
     try:
         return json.loads(browser().open(request, timeout=60).read() or "{}")
     except HTTPError as error:
-        require(url.startswith(CONSOLE), f"{url}: {error} {error.read()}")
-        return json.load(error)
+        text = error.read()
+        require(url.startswith(CONSOLE), f"{url}: {error} {text}")
+        return json.loads(text)
 
 
 def keycloak(path, body=None, method=None):
