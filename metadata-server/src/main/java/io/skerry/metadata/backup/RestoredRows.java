@@ -84,22 +84,20 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CREDENTIAL -> Optional.of(row).filter(RestoredRows::isLongLived);
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
-      case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> Optional.empty();
+      case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE, WRITE_DELEGATIONS -> Optional.empty();
       case EXTERNAL_STORE, IDENTITY_PROVIDER -> Optional.of(row);
       // The original cluster may still use the token, and a provider treats reuse as theft.
       case PROVIDER_ACCOUNT -> Optional.of(((ProviderAccount) row).withRefreshToken(""));
       // No worker will finish the upload. The object, if any, is deleted as unknown.
       case PACK ->
           ((Pack) row).state() == Pack.State.UPLOADING ? Optional.empty() : Optional.of(row);
-      case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY -> Optional.empty();
-      case WRITE_DELEGATIONS, USED_INODES -> Optional.empty();
+      case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY, USED_INODES -> Optional.empty();
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
       case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
-      case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME -> Optional.of(row);
+      case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME, ACTIVITY -> Optional.of(row);
       case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
-      case ACTIVITY -> Optional.of(row);
       case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);

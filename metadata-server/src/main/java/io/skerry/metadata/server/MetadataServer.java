@@ -250,9 +250,7 @@ public final class MetadataServer implements AutoCloseable {
     HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem, provider::warning);
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
-    var describer = new ServerDescriber(config, state.peers(), transport.pings());
-    var clusterView =
-        new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
+    var clusterView = clusterView(state, transport, servers, health, imports);
     var leader = leader(clusterView, state, fatal);
     var local = handlers(shared, clusterView, leader, backups, provider);
     register(services).open(withPeerHandlers(local, shared, transport));
@@ -261,6 +259,17 @@ public final class MetadataServer implements AutoCloseable {
     var metrics = new Metrics(serverMetrics, groups, state.antiEntropy(), issuer, reconcilers);
     register(status.publish(statusPages(state, health, metrics, tls)));
     register(new StepDownOnShutdown(groups, self.address()));
+  }
+
+  private ClusterHandlers.ClusterStatus clusterView(
+      ClusterState state,
+      RaftTransport transport,
+      AdvertisedServers servers,
+      HealthCheck health,
+      ImportedNamespaces imports) {
+    var describer = new ServerDescriber(config, state.peers(), transport.pings());
+    return new ClusterHandlers.ClusterStatus(
+        servers, state.heartbeats(), health, imports, describer);
   }
 
   private RaftTransport raftTransport(MutualTls tls) {
