@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.skerry.proto.mirror.Mirror;
 import io.skerry.proto.rpc.AttributeServiceOuterClass;
+import io.skerry.proto.rpc.AuditServiceOuterClass;
 import io.skerry.proto.rpc.BackupServiceOuterClass;
 import io.skerry.proto.rpc.CallServiceOuterClass;
 import io.skerry.proto.rpc.ChunkServiceOuterClass;
@@ -21,12 +22,14 @@ import io.skerry.proto.rpc.CredentialServiceOuterClass;
 import io.skerry.proto.rpc.FeedServiceOuterClass;
 import io.skerry.proto.rpc.GatewayServiceOuterClass;
 import io.skerry.proto.rpc.KeyServiceOuterClass;
+import io.skerry.proto.rpc.LinkServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.ObjectServiceOuterClass;
 import io.skerry.proto.rpc.PeerServiceOuterClass;
 import io.skerry.proto.rpc.ShareServiceOuterClass;
+import io.skerry.proto.rpc.SignOnServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
 import io.skerry.proto.rpc.StoreServiceOuterClass;
@@ -78,6 +81,9 @@ final class MessageFormTest {
           TrashServiceOuterClass.getDescriptor(),
           VersionServiceOuterClass.getDescriptor(),
           ObjectServiceOuterClass.getDescriptor(),
+          AuditServiceOuterClass.getDescriptor(),
+          LinkServiceOuterClass.getDescriptor(),
+          SignOnServiceOuterClass.getDescriptor(),
           Mirror.getDescriptor(),
           MirrorServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),
