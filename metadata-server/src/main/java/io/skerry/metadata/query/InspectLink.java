@@ -45,7 +45,7 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
     if (!found.isDirectory()) {
       if (found.type() != FileType.REGULAR) {
         throw RejectedException.invalid(
-            "Only a directory or a regular file can have a link; for a symbolic link, name its target");
+            "A link needs a directory or a regular file; for a symbolic link, name its target");
       }
       PathWalk.Slot slot = walk.findSlot(target, ErrorCode.INVALID_ARGUMENT, target.follow());
       directory = slot.directory().id();

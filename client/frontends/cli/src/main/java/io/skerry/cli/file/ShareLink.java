@@ -75,7 +75,8 @@ public final class ShareLink extends Subcommand {
         terminal().line(created.url());
         terminal()
             .note(
-                "anybody with this URL%s can read %s until %s; to end that, run: skerry share revoke %s"
+                ("anybody with this URL%s can read %s until %s; to end that, run:"
+                        + " skerry share revoke %s")
                     .formatted(
                         password ? " and the password" : "",
                         link.path(),
