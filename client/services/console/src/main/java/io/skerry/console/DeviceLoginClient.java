@@ -85,7 +85,7 @@ public final class DeviceLoginClient implements AutoCloseable {
       body = http.send(request, handler).body();
     } catch (SSLHandshakeException e) {
       throw new IOException(
-          "the certificate of %s is not trusted; copy the command from %s, which names a self-signed one"
+          "the certificate of %s is not trusted; if it is self-signed, copy the command from %s"
               .formatted(origin, page()),
           e);
     } catch (IOException e) {

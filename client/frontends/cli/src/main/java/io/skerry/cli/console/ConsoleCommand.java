@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
     name = "console",
     header = "Serve the web console, for yourself or for all users.",
     description = {
-      "The console acts with your identity, as other commands do. It prints a link that signs in one"
+      "The console acts with your identity, as other commands do. It prints a link that"
+          + " signs in one"
           + " browser and expires after 10 minutes; press Enter for another.",
       "With --shared, it serves all users at one URL, each with their own identity. Run it as a"
           + " gateway (see skerry token create) or as an administrator, which creates a gateway"
@@ -48,7 +49,7 @@ import picocli.CommandLine.Option;
       "  skerry console",
       "  skerry --as admin console",
       "  skerry console --link-file ~/console-link &",
-      "  skerry --as admin console --shared --listen 0.0.0.0:9440 --tls-cert cert.pem --tls-key key.pem"
+      "  skerry --as admin console --shared --listen 0.0.0.0:9440"
     })
 public final class ConsoleCommand extends Subcommand {
   private static final String DEFAULT_HOST = "127.0.0.1";
@@ -70,7 +71,8 @@ public final class ConsoleCommand extends Subcommand {
       names = "--tls-cert",
       paramLabel = "FILE",
       description =
-          "PEM certificate chain for the host names that browsers use (default with --shared: a self-signed one in DIR).")
+          "PEM certificate chain for the host names that browsers use (default with"
+              + " --shared: a self-signed one in DIR).")
   private Optional<String> certificateFile = Optional.empty();
 
   @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM key of that certificate.")

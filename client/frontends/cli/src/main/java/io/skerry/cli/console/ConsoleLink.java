@@ -37,7 +37,8 @@ final class ConsoleLink extends Subcommand {
       ClusterAdmin cluster = skerry.cluster();
       if (cluster.credentials().consoleUrl().isEmpty()) {
         throw CommandException.of(
-            "this cluster has no shared console; an administrator starts one with: skerry console --shared");
+            "this cluster has no shared console; an administrator starts one with:"
+                + " skerry console --shared");
       }
       String token =
           cluster.createJoinToken(self.role(), self.name(), "", "", Sessions.LOGIN_LIFETIME);

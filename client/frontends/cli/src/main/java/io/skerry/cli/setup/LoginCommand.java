@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "login",
     header = "Connect this device by signing in to the shared console.",
     description =
-        "Shows a code to enter in any browser in which you are signed in, and then adds your identity"
+        "Shows a code to enter in any browser in which you are signed in, and then adds"
+            + " your identity"
             + " to your configuration file. The console's account page shows the exact command.",
     footer = {"  skerry login https://files.example.org"})
 public final class LoginCommand extends Subcommand {

@@ -48,7 +48,8 @@ public final class GatewayIdentity {
     }
     if (!role.equals(Optional.of(Role.ADMIN))) {
       throw ProvisionException.of(
-          "only an administrator or a gateway can serve other users; pass --as admin, or join with a token"
+          "only an administrator or a gateway can serve other users; pass --as admin, or"
+              + " join with a token"
               + " from: skerry token create gateway NAME");
     }
     Path files = dir.resolve(DIRECTORY);

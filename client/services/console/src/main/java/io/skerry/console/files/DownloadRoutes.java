@@ -56,16 +56,17 @@ public final class DownloadRoutes {
 
   record Selection(List<String> paths) {}
 
-  private final TransferMemory memory = new TransferMemory();
+  private final TransferMemory memory;
   private final FileSystem files;
   private final int maxSelectionChars;
 
   public DownloadRoutes(FileSystem files) {
-    this(files, MAX_SELECTION_CHARS);
+    this(files, MAX_SELECTION_CHARS, TransferMemory.forUser());
   }
 
   /// @param maxSelectionChars lower for anonymous callers
-  DownloadRoutes(FileSystem files, int maxSelectionChars) {
+  DownloadRoutes(FileSystem files, int maxSelectionChars, TransferMemory memory) {
+    this.memory = memory;
     this.files = files;
     this.maxSelectionChars = maxSelectionChars;
   }

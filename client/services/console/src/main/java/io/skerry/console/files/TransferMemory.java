@@ -9,16 +9,34 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the heap that transfers hold outside the library's own budget. All instances draw on one
+/// Limits the heap that transfers hold outside the library's own budget. Instances draw on one
 /// pool, because all users share the heap. Each instance may use only a part of it, so that one
 /// user's stalled transfers do not block the others. Thread-safe.
 final class TransferMemory {
   private static final int SHARE_BYTES = 16 << 20;
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
-  private static final Semaphore POOL =
-      new Semaphore(Math.clamp(HeapBudget.bytes() / 4, SHARE_BYTES, Integer.MAX_VALUE), true);
+  private static final Semaphore USERS = newPool(HeapBudget.bytes() / 4);
+  private static final Semaphore VISITORS = newPool(HeapBudget.bytes() / 8);
 
   private final Semaphore share = new Semaphore(SHARE_BYTES, true);
+  private final Semaphore pool;
+
+  private TransferMemory(Semaphore pool) {
+    this.pool = pool;
+  }
+
+  static TransferMemory forUser() {
+    return new TransferMemory(USERS);
+  }
+
+  /// Draws on another pool, so that the visitors of share links cannot block users.
+  static TransferMemory forVisitors() {
+    return new TransferMemory(VISITORS);
+  }
+
+  private static Semaphore newPool(long bytes) {
+    return new Semaphore(Math.clamp(bytes, SHARE_BYTES, Integer.MAX_VALUE), true);
+  }
 
   /// Memory that is reserved until it is closed, exactly once.
   interface Reservation extends AutoCloseable {
@@ -32,13 +50,13 @@ final class TransferMemory {
   Reservation reserve(int bytes) throws IOException {
     acquire(share, bytes);
     try {
-      acquire(POOL, bytes);
+      acquire(pool, bytes);
     } catch (IOException e) {
       share.release(bytes);
       throw e;
     }
     return () -> {
-      POOL.release(bytes);
+      pool.release(bytes);
       share.release(bytes);
     };
   }

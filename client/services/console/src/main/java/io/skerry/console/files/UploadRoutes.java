@@ -91,7 +91,7 @@ final class UploadRoutes {
   /// @param position how many bytes of an incomplete file are stored
   record Progress(long position) {}
 
-  private final TransferMemory memory = new TransferMemory();
+  private final TransferMemory memory = TransferMemory.forUser();
   private final Parallel parallel = new Parallel(THREADS);
   private final Skerry skerry;
   private final FileSystem files;

@@ -39,7 +39,7 @@ public final class VisitorRoutes {
   public void register(Routes routes) {
     routes.get("/api/visit", this::view);
     routes.get("/api/visit/list", this::list);
-    new DownloadRoutes(files, MAX_SELECTION_CHARS).register(routes);
+    new DownloadRoutes(files, MAX_SELECTION_CHARS, TransferMemory.forVisitors()).register(routes);
   }
 
   private View view(Call call) throws SkerryException {

@@ -50,7 +50,8 @@ public abstract class CredentialRevoke extends AdminCommand {
       terminal()
           .note(
               describe(device)
-                  + " joined by its invitation and remains valid; revoke it too if you do not know it");
+                  + " joined by its invitation and remains valid; revoke it"
+                  + " too if you do not know it");
     }
     if (result.revoked().stream().anyMatch(it -> it.role() == Role.GATEWAY)) {
       terminal()

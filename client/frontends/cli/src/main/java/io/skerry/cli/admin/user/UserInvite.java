@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
     header = "Invite a colleague: print a command for one device and a link for a browser.",
     description =
         "Creates the user and the groups if they do not exist. For an existing user, adds the"
-            + " groups and invites another device. One of the two works, once, for anyone who has it,"
+            + " groups and invites another device. One of the two works, once, for anyone who"
+            + " has it,"
             + " so send it privately; skerry user revoke cancels it.",
     footer = {
       "  skerry --as admin user invite carol --groups team",
