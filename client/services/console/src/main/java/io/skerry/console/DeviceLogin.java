@@ -34,8 +34,8 @@ public final class DeviceLogin {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration TOKEN_TTL = Duration.ofMinutes(5);
 
-  /// Each confirmation, by code, receives the reply that the device's poll is waiting for.
-  private final Map<String, CompletableFuture<CompletableFuture<String>>> confirmations =
+  /// Each confirmation, by code, is completed by the device's next poll.
+  private final Map<String, CompletableFuture<WaitingPoll>> confirmations =
       new ConcurrentHashMap<>();
 
   /// @param privileged whether the device gets the session's role instead of the user role
@@ -43,6 +43,8 @@ public final class DeviceLogin {
 
   /// @param token the join token; empty until the code is confirmed
   record Poll(String token) {}
+
+  private record WaitingPoll(CompletableFuture<String> token) {}
 
   DeviceLogin() {}
 
@@ -80,19 +82,20 @@ public final class DeviceLogin {
   private Poll poll(Call call) {
     var confirmation = confirmations.remove(normalize(code(call.query("secret"))));
     var token = new CompletableFuture<String>();
-    return new Poll(confirmation != null && confirmation.complete(token) ? token.join() : "");
+    return new Poll(
+        confirmation != null && confirmation.complete(new WaitingPoll(token)) ? token.join() : "");
   }
 
   private void confirm(Confirmation request, ConsoleGateway.Visitor visitor)
       throws SkerryException {
     String code = normalize(request.code());
-    var confirmation = new CompletableFuture<CompletableFuture<String>>();
+    var confirmation = new CompletableFuture<WaitingPoll>();
     if (code.length() != CODE_LENGTH || confirmations.putIfAbsent(code, confirmation) != null) {
       throw unknownCode();
     }
     CompletableFuture<String> token;
     try {
-      token = confirmation.orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+      token = confirmation.orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join().token();
     } catch (CompletionException e) {
       throw unknownCode();
     } finally {

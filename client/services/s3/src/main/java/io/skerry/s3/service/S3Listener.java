@@ -1,6 +1,5 @@
 package io.skerry.s3.service;
 
-import io.skerry.daemon.config.GatewayConfig;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.s3.S3Server;
 import io.skerry.web.GatewayListener;
@@ -13,8 +12,7 @@ import java.util.Optional;
 ///
 /// @param selfSigned the certificate file that clients must be told to trust, if there is one
 public record S3Listener(S3Server.Options options, Optional<Path> selfSigned) {
-  /// Reads or creates the certificate, as [GatewayListener#of(GatewayConfig, Path, Optional, List)]
-  /// does.
+  /// Reads or creates the certificate. The arguments are those of [GatewayListener].
   public static S3Listener of(S3Config config, Path dir, Optional<String> host) throws IOException {
     List<String> names = config.domain().map(it -> List.of(it, "*." + it)).orElse(List.of());
     GatewayListener listener = GatewayListener.of(config, dir, host, names);
