@@ -58,8 +58,13 @@ class SignOnTaskBrowserTest {
       new LocalClusterFile(dir).trust(new ProcessEnvironment(Map.of(), home, home));
       CliRun admin = new CliRun(home);
       Path secret = Files.writeString(home.resolve("secret.txt"), MockProvider.SECRET);
-      String command = "sso configure %s --client-id skerry --client-secret-file %s --admit staff";
-      admin.succeed(command.formatted(provider.issuer(), secret).split(" ", -1));
+      admin.succeed(
+          "sso",
+          "configure",
+          provider.issuer(),
+          "--client-id=skerry",
+          "--client-secret-file=" + secret,
+          "--admit=staff");
       url = admin.succeed("console", "link").replaceFirst("/#.*", "");
 
       signIn("dave"); // an account exists from its first sign-in

@@ -50,7 +50,8 @@ public final class TreeOwnership {
       StateReader state, Caller caller, int namespace, InodeId directory) throws RejectedException {
     if (isGuest(state, caller, namespace, directory)) {
       throw Denials.denied(
-          "only the owner of the bucket or home directory, or an administrator, may delete permanently");
+          "only the owner of the bucket or home directory, or an administrator, may delete"
+              + " permanently");
     }
   }
 
@@ -67,7 +68,8 @@ public final class TreeOwnership {
             .equals(top(state, namespace, to.id()).map(Inode::id))) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
-          "Cannot move an entry out of another user's bucket or home directory; copy and delete it instead");
+          "Cannot move an entry out of another user's bucket or home directory; copy and delete"
+              + " it instead");
     }
   }
 

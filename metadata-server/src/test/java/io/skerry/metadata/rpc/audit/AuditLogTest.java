@@ -52,7 +52,8 @@ class AuditLogTest {
       // Servers often share a time, and clocks are set back.
       now = now.plusSeconds(i % 700 == 699 ? -100 : random.nextInt(2));
       String action = (random.nextInt(20) == 0 ? "Rare " : "Common ") + i;
-      append(logs.get(random.nextInt(2)), Category.values()[random.nextInt(4)], action);
+      append(
+          logs.get(random.nextInt(2)), List.of(Category.values()).get(random.nextInt(4)), action);
       expected.add(action);
     }
 
