@@ -220,6 +220,33 @@ class BrowsingApiTest {
   }
 
   @Test
+  void copyIsSharedLikeItsNewFolder() throws IOException {
+    space.write("granted/file", "text");
+    String source = space.path("granted");
+    share(alice, source, "user:bob", "writer").ok();
+    for (TestNamespace to : List.of(space, other)) {
+      assertEquals(1, done(alice, true, to.fill("unshared", List.of()), item(alice, source)));
+      assertFalse(files.stat(to.path("unshared/granted")).hasAcl());
+      assertFalse(files.stat(to.path("unshared/granted/file")).hasAcl());
+      assertEquals(0644, files.stat(to.path("unshared/granted/file")).mode());
+    }
+    assertEquals(1, done(alice, true, source, item(alice, other.write("plain", "text"))));
+    assertTrue(files.stat(source + "/plain").hasAcl());
+  }
+
+  @Test
+  void moveThatExceedsAQuotaKeepsTheSource(LocalCluster cluster) throws IOException {
+    String source = space.write("heavy/file", "x".repeat(1_000));
+    String folder = other.fill("limited", List.of());
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.files().quotas().set(folder, 100, 0);
+    }
+    assertEquals(0, done(alice, false, folder, item(alice, space.path("heavy"))));
+    assertEquals(0, done(alice, false, folder, item(alice, source)));
+    assertEquals(1_000, files.stat(source).size());
+  }
+
+  @Test
   void sourceThatChangesDuringAMoveIsKept() throws IOException {
     String edited = space.write("busy/sub/file", "old");
     TransferListener editor =

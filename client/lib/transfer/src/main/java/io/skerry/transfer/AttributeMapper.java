@@ -165,7 +165,11 @@ final class AttributeMapper {
 
   private EntryAttributes withoutInheritance(
       Entry source, EntryAttributes own, Losses warnings, Losses losses) throws IOException {
-    EntryAttributes attributes = own;
+    EntryAttributes attributes =
+        settings.has(Flag.NO_ACLS)
+            ? own.withMode(FileAcls.modeWithoutAcl(own.mode(), own.acl()))
+                .withAcls(List.of(), List.of())
+            : own;
     int mode = attributes.mode();
     if (settings.has(Flag.OWNERS)) {
       Account owner = account(true, attributes.owner().orElseThrow());

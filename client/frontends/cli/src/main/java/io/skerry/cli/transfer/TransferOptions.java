@@ -149,6 +149,7 @@ final class TransferOptions {
             case RESUME -> resume;
             case OWNERS -> owners;
             case NUMERIC_IDS -> numericIds;
+            case NO_ACLS -> false;
             case CLONE -> clone;
             case ITEMIZE -> verbose;
             case DRY_RUN -> dryRun;

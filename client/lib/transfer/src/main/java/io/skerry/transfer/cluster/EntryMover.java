@@ -51,7 +51,8 @@ public final class EntryMover {
     this.listener = listener;
   }
 
-  /// Copies an entry. Within a namespace, the copy is a clone and no data is transferred.
+  /// Copies an entry. Within a namespace, the copy is a clone and no data is transferred. It is
+  /// shared like its new directory, and not like the source.
   ///
   /// @param source read without following a final symbolic link
   /// @return whether the copy is complete; otherwise the listener was told why
@@ -158,7 +159,7 @@ public final class EntryMover {
   }
 
   private boolean transfer(FileStatus source, Target target) throws IOException {
-    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    Set<Flag> flags = EnumSet.of(Flag.NO_ACLS);
     if (target.replaced().isPresent()) {
       flags.add(Flag.REPLACE);
     }

@@ -3,7 +3,7 @@ import { post } from '../lib/api.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
 import { isAdmin } from '../lib/roles.js';
-import { Async, Button, Card, Empty, errorTitle, Notice, PageHeader, Tabs } from '../ui/components.js';
+import { Async, Button, Card, Empty, Notice, PageHeader, Tabs } from '../ui/components.js';
 import { Icon } from '../ui/icons.js';
 import { Diagnosis } from './files/diagnosis.js';
 import { FileView } from './files/file.js';
@@ -65,7 +65,7 @@ function Places({ places: { home, homePath, shared, namespaces }, params, reload
         ${homePath} belongs to another account. Ask an administrator to rename it or to give it to you.
       <//>`}
     ${failure && home === 'missing' && html`
-      <${Notice} tone="warn" title="Your own folder could not be created">${errorTitle(failure)}: ${failure.message}<//>`}`;
+      <${Notice} tone="warn" title="Your own folder could not be created">${failure.message}<//>`}`;
 }
 
 function Landing({ params }) {
@@ -135,5 +135,5 @@ function PathPage({ place, params }) {
 
 export function FilesPage({ params }) {
   const place = locate(params.path ?? '/');
-  return place.namespace ? html`<${PathPage} place=${place} params=${params} />` : html`<${Landing} params=${params} />`;
+  return html`<${place.namespace ? PathPage : Landing} place=${place} params=${params} />`;
 }

@@ -23,7 +23,9 @@ export const DETAIL_COLUMNS = [
 ];
 
 export const Summary = ({ entry }) => html`
-  <div class="muted small phone-only">${entry.type === 'regular' && `${size(entry)} · `}${dateTime(entry.mtime)}</div>`;
+  <div class="muted small phone-only">
+    ${entry.type === 'regular' && `${size(entry)} · `}${dateTime(entry.mtime)}
+  </div>`;
 
 /** A select for the URL parameter `name`. The options are `[value, title]` pairs. */
 export const ParamSelect = ({ label, name, options, params }) => html`

@@ -123,7 +123,7 @@ export function Folder({ entry, place: { path, snapshot }, params, can }) {
       <${SearchForm} params=${params} />
       ${!text && html`
         <div class="row">
-          <span class="phone-only"><${ParamSelect} label="Order" name="sort" options=${ORDERS} params=${params} /></span>
+          <div class="phone-only"><${ParamSelect} label="Order" name="sort" options=${ORDERS} params=${params} /></div>
           <${Button} kind="ghost" icon="refresh" label="Refresh" onClick=${done} />
           ${can.manage && !snapshot && html`
             <a class="button ghost" href=${link(path, { view: 'diagnosis' })}><${Icon} name="info" />Diagnose</a>`}

@@ -64,11 +64,14 @@ export function SearchResults({ path, text }) {
   return html`
     ${(matches.length > 0 || !error) && html`
       <div class="listing">
-        <${Table} label="Search results" columns=${columns} rows=${matches} rowKey=${(it) => it.path} empty=${nothing} />
+        <${Table} label="Search results" columns=${columns} rows=${matches} rowKey=${(it) => it.path}
+          empty=${nothing} />
       </div>`}
     ${error && html`<${ErrorState} error=${error} retry=${resume} />`}
     <div class="pager row toolbar">
-      <span class="muted small" role="status">${running ? 'Searching…' : plural(matches.length, 'result') + skipped}</span>
+      <span class="muted small" role="status">
+        ${running ? 'Searching…' : plural(matches.length, 'result') + skipped}
+      </span>
       ${next && !running && !error && html`<${Button} small onClick=${resume}>Find more<//>`}
     </div>`;
 }

@@ -20,10 +20,10 @@ export const granteeName = (grantee) => grantee.replace(/^user:/, '').replace(/^
 function warnings(grantee, removed, { path, update, openToEverybody, remaining }) {
   const name = granteeName(grantee);
   const limited = Math.max(update.restricted, update.unreadable);
-  const examples = update.openedPaths.map(printable).join(', ') + (update.opened > update.openedPaths.length ? ', …' : '');
+  const examples = update.openedPaths.map(printable).join(', ');
   return [
     !removed && update.opened > 0 &&
-      `Members can now read ${plural(update.opened, 'item')} that only the owner could read before: ${examples}.`,
+      `Members can now read ${plural(update.opened, 'item')} that only the owner could read before, such as ${examples}.`,
     !removed && limited > 0 && `${name} has less access to ${plural(limited, 'item')} whose owners restrict them.`,
     removed && update.unreadable > 0 &&
       'The share has ended, but its permissions remain in folders that you cannot list. Ask an administrator to ' +
@@ -50,7 +50,8 @@ function AddForm({ busy, onAdd }) {
     const typed = form.elements.grantee.value.trim();
     const name = typed.replace(/^(user|group):| \(group\)$/, '');
     const isGroup = /^group:| \(group\)$/.test(typed) || (groups.includes(typed) && !users.includes(typed));
-    if (await onAdd(`${isGroup ? 'group' : 'user'}:${name}`, form.elements.access.value)) form.elements.grantee.value = '';
+    const added = await onAdd(`${isGroup ? 'group' : 'user'}:${name}`, form.elements.access.value);
+    if (added) form.elements.grantee.value = '';
   }
   return html`
     <form class="row share-form" onSubmit=${submit}>

@@ -46,14 +46,16 @@ export function Snapshots({ place: { namespace, root, snapshots }, can }) {
     <a class="button small" aria-label="Compare ${printable(name)}" href=${link(snapshots, { from: name })}>Compare</a>
     ${can.manage && html`
       <${Button} small label="Restore ${printable(name)}" onClick=${() => previewRestore(name, root)}>Restore<//>
-      <${RowAction} icon="trash" verb="Delete" name=${name} onClick=${() => remove(namespace, name, query.reload)} />`}`;
+      <${RowAction} icon="trash" verb="Delete" name=${name}
+        onClick=${() => remove(namespace, name, query.reload)} />`}`;
   const columns = [
     { title: 'Name', cell: nameCell },
     { title: 'Created', cell: ({ created }) => html`<${Time} value=${created} />` },
     { title: 'Created by', cell: creator },
     { title: 'Actions', kind: 'actions', cell: actions },
   ];
-  const empty = html`<${Empty} icon="camera" title="No snapshots">${can.manage && 'Take one before a risky change.'}<//>`;
+  const empty = html`
+    <${Empty} icon="camera" title="No snapshots">${can.manage && 'Take one before a risky change.'}<//>`;
   return html`
     <div class="row toolbar">
       <p class="muted">Read-only images of the whole namespace.</p>

@@ -78,8 +78,9 @@ const emptyTrash = (path, reload) =>
 /** Gives the entries in the trash and the names that have only versions one shape. */
 const itemsOf = (folder, { trashed, versioned }) => [
   ...trashed.map((item) => ({ ...item.status, key: item.id, path: item.path, time: item.removedAt, trashed: item })),
-  ...versioned.map(({ name, directory, time }) =>
-    ({ key: `${name}/${directory}`, name, path: `${folder}/${name}`, type: directory ? 'directory' : 'regular', time })),
+  ...versioned.map(({ name, directory, time }) => ({
+    key: `${name}/${directory}`, name, path: `${folder}/${name}`, type: directory ? 'directory' : 'regular', time,
+  })),
 ];
 
 function Items({ folder, items, can, reload }) {
@@ -93,7 +94,9 @@ function Items({ folder, items, can, reload }) {
   const actions = ({ name, type, path, trashed }) => html`
     ${trashed
       ? html`
-        <${Button} small label="Restore ${printable(name)}" onClick=${() => restore(folder, trashed, reload)}>Restore<//>`
+        <${Button} small label="Restore ${printable(name)}" onClick=${() => restore(folder, trashed, reload)}>
+          Restore
+        <//>`
       : html`<a class="button small" aria-label="Versions of ${printable(name)}" href=${versions({ path, type })}>
           Versions
         </a>`}
@@ -105,7 +108,7 @@ function Items({ folder, items, can, reload }) {
         onClick=${() => purge({ name, path, trashed }, reload)} />`}`;
   const columns = [
     { title: 'Name', cell: nameCell },
-    { title: 'Size', kind: 'number', cell: (item) => (item.trashed && item.type === 'regular' ? bytes(item.size) : '–') },
+    { title: 'Size', kind: 'number', cell: (it) => (it.trashed && it.type === 'regular' ? bytes(it.size) : '–') },
     { title: 'Deleted', cell: ({ time }) => html`<${Time} value=${time} />` },
     { title: 'Deleted by', cell: ({ trashed }) => trashed?.removedBy ?? '–' },
     { title: 'Actions', kind: 'actions', cell: actions },
