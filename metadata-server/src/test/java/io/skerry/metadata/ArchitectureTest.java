@@ -22,6 +22,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
+import java.text.Normalizer;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -111,6 +112,7 @@ class ArchitectureTest {
                         "io.skerry.proto.types")
                     .and(not(belongToAnyOf(ErrorTrailer.class, Macs.class)))
                     .or(resideInAnyPackage(CORE))
+                    .or(belongToAnyOf(Normalizer.class))
                     .or(describe("unit conversion", c -> c.getName().endsWith(".TimeUnit")))));
   }
 

@@ -18,7 +18,7 @@ import io.skerry.proto.types.FileType;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.transfer.TransferListener;
-import io.skerry.transfer.cluster.EntryMover;
+import io.skerry.transfer.tree.EntryMover;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.TransferListener;
-import io.skerry.transfer.cluster.EntryMover;
+import io.skerry.transfer.tree.EntryMover;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.skerry.transfer.cluster;
+package io.skerry.transfer.tree;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -14,6 +14,8 @@ import io.skerry.transfer.Transfer;
 import io.skerry.transfer.TransferListener;
 import io.skerry.transfer.TransferSettings;
 import io.skerry.transfer.TransferSettings.Flag;
+import io.skerry.transfer.cluster.ClusterStore;
+import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -167,10 +169,14 @@ public final class EntryMover {
       flags.add(Flag.CLONE);
     }
     long parent = files.stat(Location.of(target.path()).parentPath(), LinkPolicy.FOLLOW).inode();
+    Entry entry =
+        store
+            .find(Location.of(PinnedPath.of(source)))
+            .orElseThrow(() -> SkerryException.of(ErrorCode.NOT_FOUND, source.path()));
     Observer observer = new Observer();
     TransferSettings settings = new TransferSettings(THREADS, PathFilter.ALL, flags);
     try (Transfer transfer = new Transfer(store, store, settings, observer)) {
-      transfer.copy(new ClusterEntry(files, source, 0), new Location(target.path(), parent));
+      transfer.copy(entry, new Location(target.path(), parent));
       transfer.await();
       return !observer.failed.get() && !transfer.isStopped();
     }
