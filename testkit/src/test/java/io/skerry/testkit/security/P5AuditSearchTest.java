@@ -6,10 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.AuditQuery;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.rpc.DescribeServerRequest;
 import io.skerry.proto.types.AuditOutcome;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,11 +43,13 @@ class P5AuditSearchTest {
       ClusterAdmin api = admin.cluster();
       String leader = cluster.awaitLeader(0);
       api.createGroup("searched-1", 0);
-      await().atMost(TIMEOUT).until(() -> lastActive(api).isPresent());
+      String token = useNewTokenAt(cluster.server(leader.equals("m1") ? "m2" : "m1"), api);
+      await().atMost(TIMEOUT).until(() -> lastActive(api, token).isPresent());
 
       cluster.kill(leader);
       api.deleteGroup("searched-1");
-      assertTrue(lastActive(api).isPresent());
+      assertTrue(lastActive(api, token).isPresent());
+      var _ = api.credentials().revoke(CredentialKind.TOKEN, token);
       CliRun.Result partial = cli.run(List.of("audit", "searched-1", "--result", "done"));
       assertTrue(partial.err().contains(leader + " did not respond"), partial.err());
       assertTrue(partial.out().contains("DeleteGroup") && !partial.out().contains("CreateGroup"));
@@ -53,7 +64,21 @@ class P5AuditSearchTest {
     }
   }
 
-  private static Optional<Instant> lastActive(ClusterAdmin api) throws IOException {
-    return api.findUser("admin").orElseThrow().lastActive();
+  /// Makes one call with a new access token at one server, and returns the token's ID.
+  private static String useNewTokenAt(ClusterNode server, ClusterAdmin api) throws IOException {
+    NewAccessToken token = api.createAccessToken("bob", "", TIMEOUT.multipliedBy(10));
+    MutualTls tls = ClientConfig.ofToken(TokenLogin.login(token.text(), TIMEOUT)).tls();
+    try (RawClient raw = new RawClient(List.of(server.node().address()), tls)) {
+      var request = DescribeServerRequest.getDefaultInstance();
+      var _ = raw.call(ClusterServiceGrpc.getDescribeServerMethod(), request);
+    }
+    return token.status().id();
+  }
+
+  private static Optional<Instant> lastActive(ClusterAdmin api, String token) throws IOException {
+    return api.credentials().list(CredentialKind.TOKEN, "bob").stream()
+        .filter(it -> it.id().equals(token))
+        .findFirst()
+        .flatMap(CredentialStatus::lastActive);
   }
 }

@@ -121,6 +121,7 @@ public final class AuditLog implements AutoCloseable {
       try {
         new String(Files.readAllBytes(segment.path()), UTF_8)
             .lines().toList().reversed().stream()
+                .filter(AuditSearch.lineFilter(request))
                 .flatMap(line -> AuditLines.parse(line, server).stream())
                 .filter(filter)
                 .limit(AuditSearch.PAGE_SIZE + 1)

@@ -6,6 +6,8 @@ import io.skerry.proto.rpc.AuditRecordInfo;
 import io.skerry.proto.rpc.SearchAuditReply;
 import io.skerry.proto.rpc.SearchAuditRequest;
 import io.skerry.proto.rpc.WireAuditOutcome;
+import io.skerry.proto.types.AuditOutcome;
+import io.skerry.proto.wire.WireEnum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +26,7 @@ final class AuditSearch {
   }
 
   static void validate(SearchAuditRequest request) {
-    if (request.getText().length() > MAX_TEXT_CHARS) {
+    if (request.getText().length() + request.getUser().length() > MAX_TEXT_CHARS) {
       throw RpcException.invalid("the text is limited to " + MAX_TEXT_CHARS + " characters");
     }
     if (request.getSinceMicros() >= until(request)) {
@@ -32,32 +34,29 @@ final class AuditSearch {
     }
   }
 
+  /// Selects the lines that have the text. It also drops most lines that [#filter] would, because
+  /// parsing them takes most of the time.
+  static Predicate<String> lineFilter(SearchAuditRequest request) {
+    String outcome =
+        WireEnum.AUDIT_OUTCOME.find(request.getOutcome()).map(AuditOutcome::label).orElse("");
+    String text = String.join(" ", request.getText(), request.getUser(), outcome);
+    List<String> words = List.of(text.toLowerCase(Locale.ROOT).strip().split("\\s+", -1));
+    return line -> words.stream().allMatch(line.toLowerCase(Locale.ROOT)::contains);
+  }
+
   static Predicate<AuditRecordInfo> filter(SearchAuditRequest request) {
-    List<String> words = List.of(request.getText().toLowerCase(Locale.ROOT).split("\\s+", -1));
     return record ->
         record.getTimeMicros() >= request.getSinceMicros()
             && record.getTimeMicros() < until(request)
             && (request.getOutcome() == WireAuditOutcome.AUDIT_OUTCOME_UNSPECIFIED
                 || request.getOutcome() == record.getOutcome())
-            && (request.getUser().isEmpty() || isBy(record, request.getUser()))
-            && words.stream().allMatch(text(record)::contains);
+            && (request.getUser().isEmpty() || isBy(record, request.getUser()));
   }
 
   /// Matches `alice` and `user/alice` with a principal such as `user/alice as uid 7`.
   private static boolean isBy(AuditRecordInfo record, String user) {
     String principal = record.getPrincipal().split(" ", 2)[0];
     return principal.equals(user) || principal.endsWith('/' + user);
-  }
-
-  private static String text(AuditRecordInfo it) {
-    return String.join(
-            " ",
-            it.getPrincipal(),
-            it.getCredential(),
-            it.getAddress(),
-            it.getAction(),
-            it.getResult())
-        .toLowerCase(Locale.ROOT);
   }
 
   /// Returns the newest records of the period that all the pages cover, and the gaps in it.
