@@ -85,7 +85,7 @@ def environment(device):
     if not device:
         return os.environ
     (WORK / device).mkdir(exist_ok=True)
-    return {**os.environ, "HOME": str(WORK / device), "SKERRY_DIR": str(WORK / device / "none")}
+    return {name: value for name, value in os.environ.items() if name != "SKERRY_DIR"} | {"HOME": str(WORK / device)}
 
 
 def run(line, device="", text=""):
