@@ -34,6 +34,8 @@ class ProviderBrowserTest {
         provider.setPerson("sso-nora", "staff", "noc");
         refusesAnAttackersResponse(browser, console, provider);
         assertEquals(Optional.empty(), admin.cluster().findUser("sso-mallory"));
+        admin.files().createDirectory("/demo/sso-operator", 0755);
+        admin.files().createDirectory("/demo/sso-operator/readable", 0755);
         returnsOnlyToAFragment(browser, console);
       } finally {
         admin.cluster().signOn().remove();
@@ -72,8 +74,8 @@ class ProviderBrowserTest {
     assertEquals(console.url() + "/#//evil.example/", browser.driver().getCurrentUrl());
     browser.open("nodes");
     browser.awaitRow("m1");
-    browser.open("files?path=/demo");
-    browser.awaitText("Upload");
+    browser.open("files?path=/demo/sso-operator");
+    browser.awaitRow("readable");
     browser.click("Sign out");
     browser.awaitText("You have signed out");
     browser.find("#sso").click();
