@@ -20,6 +20,7 @@ from urllib.request import HTTPCookieProcessor, HTTPSHandler, ProxyHandler, Requ
 SKERRY, WORK, KEYCLOAK, CONSOLE, KEYCLOAK_PID, SABOTAGE = sys.argv[1:]
 WORK = Path(WORK)
 SECRET = "secret-of-the-check"
+WORKLOADS = {}
 TLS = ssl.create_default_context(cafile=WORK / "ca.pem")
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
 
@@ -85,7 +86,8 @@ def environment(device):
     if not device:
         return os.environ
     (WORK / device).mkdir(exist_ok=True)
-    return {name: value for name, value in os.environ.items() if name != "SKERRY_DIR"} | {"HOME": str(WORK / device)}
+    inherited = {name: value for name, value in os.environ.items() if name != "SKERRY_DIR"}
+    return inherited | {"HOME": str(WORK / device)} | WORKLOADS.get(device, {})
 
 
 def run(line, device="", text=""):
@@ -173,6 +175,22 @@ def admit():
     print("carol and dave have accounts and devices; eve, a stolen code and a replay are refused")
 
 
+def run_workload():
+    """A service account's token comes from the client credentials grant, and its subject is a generated ID."""
+    issuer, token = f"{KEYCLOAK}/realms/acme", WORK / "job.jwt"
+    keycloak("/acme/clients", {"clientId": "job", "secret": SECRET, "serviceAccountsEnabled": True,
+                               "attributes": {"access.token.lifespan": "3600"}})
+    form = urlencode({"grant_type": "client_credentials", "client_id": "job", "client_secret": SECRET}).encode()
+    token.write_text(json.load(browser().open(f"{issuer}/protocol/openid-connect/token", form, 60))["access_token"])
+    binding = json.loads(succeed(
+        f"--as admin workload bind dave --json --path /demo/dave --issuer {issuer} --ca-file {WORK}/ca.pem"
+        f" --audience account --subject {user_path('service-account-job').split('/')[-1]}"))
+    WORKLOADS["job"] = {"SKERRY_WORKLOAD": binding["workload"]["address"], "SKERRY_WORKLOAD_TOKEN_FILE": str(token)}
+    succeed("ls /demo/dave", "job")
+    require(run("mkdir /demo/other", "job").returncode != 0, "the workload has left its scope")
+    print("a service account acts as dave within its scope")
+
+
 def change_mapping():
     keycloak("/acme/components", {"name": "next", "providerId": "rsa-generated", "config": {"priority": ["999"]},
                                   "providerType": "org.keycloak.keys.KeyProvider"})
@@ -216,17 +234,20 @@ def disable():
     renew("--lease 1m")
     keycloak(user_path("dave"), {"enabled": False}, "PUT")
     await_true("dave's access to end", lambda: "sign in again" in run("ls /demo/dave", "dave").stderr, 80)
+    require("sign in again" in run("ls /demo/dave", "job").stderr, "dave's workload still has access")
     (folder / "offline").write_text("kept")
     await_true("sync to report the suspension", lambda: "sign in again" in log.read_text())
     keycloak(user_path("dave"), {"enabled": True}, "PUT")
     sign_in("dave")
     await_true("the offline edit", lambda: run("cat /demo/dave/offline", "dave").stdout == "kept")
+    succeed("ls /demo/dave", "job")
     require(sync.poll() is None, "sync has exited")
     print("disabling dave ends his access within the lease; after he signs in, sync sends his offline edit")
 
 
 configure()
 admit()
+run_workload()
 change_mapping()
 survive_outage()
 disable()
