@@ -112,7 +112,7 @@ class ArchitectureTest {
                         "io.skerry.proto.types")
                     .and(not(belongToAnyOf(ErrorTrailer.class, Macs.class)))
                     .or(resideInAnyPackage(CORE))
-                    .or(belongToAnyOf(Normalizer.class))
+                    .or(belongToAnyOf(Normalizer.class, Normalizer.Form.class))
                     .or(describe("unit conversion", c -> c.getName().endsWith(".TimeUnit")))));
   }
 
