@@ -8,14 +8,13 @@ import io.skerry.console.http.Authenticator;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.web.ClientCache;
+import io.skerry.web.ConcurrencyLimit;
+import io.skerry.web.Work;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpStatus;
 
 /// Admits the visitors of share links, and passes other tokens on to the sessions. All visitors of
@@ -32,12 +31,12 @@ final class LinkVisits implements Authenticator, AutoCloseable {
   /// Protects the root leader from a flood of invalid links or of passwords.
   private static final int MAX_LEADER_CALLS = 4;
 
-  private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
-
   private final ClientCache<Visit> visits =
       new ClientCache<>(MAX_CLIENTS, IDLE_TIMEOUT, it -> it.link().client().close());
-  private final Semaphore openings = new Semaphore(MAX_LEADER_CALLS, /* fair= */ true);
-  private final Semaphore unlockings = new Semaphore(MAX_LEADER_CALLS, /* fair= */ true);
+  private final ConcurrencyLimit openings =
+      new ConcurrencyLimit(MAX_LEADER_CALLS, LinkVisits::busy);
+  private final ConcurrencyLimit unlockings =
+      new ConcurrencyLimit(MAX_LEADER_CALLS, LinkVisits::busy);
   private final ConsoleGateway gateway;
   private final Authenticator sessions;
 
@@ -58,10 +57,6 @@ final class LinkVisits implements Authenticator, AutoCloseable {
     public void close() {
       entry.close();
     }
-  }
-
-  private interface LeaderCall<T> {
-    T call() throws SkerryException;
   }
 
   LinkVisits(ConsoleGateway gateway, Authenticator sessions) {
@@ -103,17 +98,13 @@ final class LinkVisits implements Authenticator, AutoCloseable {
     return new Use(entry);
   }
 
-  private static <T> T ask(Semaphore permits, LeaderCall<T> call) throws IOException {
+  private static SkerryException busy() {
+    return new SkerryException(ErrorCode.BUSY, "", "too many links are being opened");
+  }
+
+  private static <T> T ask(ConcurrencyLimit limit, Work<T> call) throws IOException {
     try {
-      if (!permits.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new SkerryException(ErrorCode.BUSY, "", "Too many links are being opened; try again");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
-    try {
-      return call.call();
+      return limit.run(call);
     } catch (SkerryException e) {
       throw switch (e.errorCode()) {
         case NOT_FOUND -> ApiException.noSession("This link has expired or was revoked");
@@ -130,8 +121,6 @@ final class LinkVisits implements Authenticator, AutoCloseable {
             new ApiException(
                 HttpStatus.SERVICE_UNAVAILABLE_503, "UNAVAILABLE", "Try again in a few minutes");
       };
-    } finally {
-      permits.release();
     }
   }
 

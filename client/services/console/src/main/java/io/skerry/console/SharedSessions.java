@@ -9,11 +9,11 @@ import io.skerry.console.http.Authenticator;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.web.ClientCache;
+import io.skerry.web.ConcurrencyLimit;
+import io.skerry.web.Work;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
 
 /// Keeps a client and its endpoints for each browser session in use. Caching does not delay
 /// revocation, because the metadata servers check the session on every call. Thread-safe.
@@ -24,11 +24,13 @@ final class SharedSessions implements Authenticator, AutoCloseable {
   /// Protects the root leader from a flood of invalid tokens.
   private static final int MAX_CONCURRENT_LOGINS = 16;
 
-  private static final Duration LOGIN_QUEUE_TIMEOUT = Duration.ofSeconds(30);
-
   private final ClientCache<Session> sessions =
       new ClientCache<>(MAX_CLIENTS, IDLE_TIMEOUT, Session::close);
-  private final Semaphore logins = new Semaphore(MAX_CONCURRENT_LOGINS, /* fair= */ true);
+  private final ConcurrencyLimit logins =
+      new ConcurrencyLimit(
+          MAX_CONCURRENT_LOGINS,
+          () ->
+              new SkerryException(ErrorCode.BUSY, "", "Too many people are signing in; try again"));
   private final ConsoleGateway gateway;
   private final DeviceLogin devices;
 
@@ -57,10 +59,6 @@ final class SharedSessions implements Authenticator, AutoCloseable {
     }
   }
 
-  private interface LeaderCall<T> {
-    T call() throws SkerryException;
-  }
-
   SharedSessions(ConsoleGateway gateway, DeviceLogin devices) {
     this.gateway = gateway;
     this.devices = devices;
@@ -75,7 +73,11 @@ final class SharedSessions implements Authenticator, AutoCloseable {
   public Access open(String token) throws IOException {
     var cached = sessions.find(token);
     if (cached.isPresent()) {
-      return new Use(cached.get());
+      // With an expired certificate, the client would report an outage.
+      if (cached.get().client().visitor().client().credentialsExpireAt().isAfter(Instant.now())) {
+        return new Use(cached.get());
+      }
+      discard(cached.get());
     }
     Session created = session(authenticate(() -> gateway.connect(token)));
     var entry = sessions.get(token, () -> created);
@@ -91,38 +93,31 @@ final class SharedSessions implements Authenticator, AutoCloseable {
     return new Session(visitor, api);
   }
 
-  private <T> T authenticate(LeaderCall<T> call) throws IOException {
+  private <T> T authenticate(Work<T> call) throws IOException {
     try {
-      if (!logins.tryAcquire(LOGIN_QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new SkerryException(ErrorCode.BUSY, "", "Too many people are signing in; try again");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
-    try {
-      return call.call();
+      return logins.run(call);
     } catch (SkerryException e) {
       throw switch (e.errorCode()) {
         case NOT_FOUND -> throw ApiException.noSession("Your session has ended");
         case TOKEN_REFUSED -> throw ApiException.noSession(e.reason());
         default -> e;
       };
-    } finally {
-      logins.release();
     }
   }
 
   @Override
   public void logOut(String token) throws IOException {
-    gateway.signOut(token);
-    sessions
-        .find(token)
-        .ifPresent(
-            entry -> {
-              entry.evict();
-              entry.close();
-            });
+    authenticate(
+        () -> {
+          gateway.signOut(token);
+          return token;
+        });
+    sessions.find(token).ifPresent(SharedSessions::discard);
+  }
+
+  private static void discard(ClientCache<Session>.Entry entry) {
+    entry.evict();
+    entry.close();
   }
 
   @Override

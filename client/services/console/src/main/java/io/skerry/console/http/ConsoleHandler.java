@@ -166,11 +166,11 @@ public final class ConsoleHandler extends Handler.Abstract {
       // The token is a header, so that no body is read before authentication.
       return new Token(sessions.logIn(token, call.browser()));
     }
+    if (route.equals("POST /api/logout")) {
+      sessions.logOut(token); // also while the account is suspended
+      return Map.of();
+    }
     try (Authenticator.Access access = sessions.open(token)) {
-      if (route.equals("POST /api/logout")) {
-        sessions.logOut(token);
-        return Map.of();
-      }
       try {
         Object result = run(access.routes(), route, call);
         return result instanceof Download download

@@ -9,7 +9,7 @@ import io.skerry.s3.wire.Exchange;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.S3Request;
-import io.skerry.s3.wire.Work;
+import io.skerry.web.Work;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

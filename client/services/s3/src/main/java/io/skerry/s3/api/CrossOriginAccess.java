@@ -1,9 +1,10 @@
 package io.skerry.s3.api;
 
-import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.Exchange;
 import io.skerry.s3.wire.S3Error;
+import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.S3Request;
+import io.skerry.web.ConcurrencyLimit;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,8 @@ final class CrossOriginAccess {
   private static final int MAX_CONCURRENT_LOOKUPS = 16;
 
   private final Buckets buckets;
-  private final ConcurrencyLimit lookups = new ConcurrencyLimit(MAX_CONCURRENT_LOOKUPS);
+  private final ConcurrencyLimit lookups =
+      new ConcurrencyLimit(MAX_CONCURRENT_LOOKUPS, S3Exception::busy);
 
   CrossOriginAccess(Buckets buckets) {
     this.buckets = buckets;

@@ -1,10 +1,11 @@
 package io.skerry.s3.api;
 
 import io.skerry.s3.payload.Payload;
-import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.S3Error;
+import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.UriCoding;
 import io.skerry.s3.wire.XmlElement;
+import io.skerry.web.ConcurrencyLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
@@ -17,7 +18,8 @@ final class Documents {
   private static final int LARGE_BYTES = 64 << 10;
   private static final int MAX_CONCURRENT_LARGE = 8;
 
-  private final ConcurrencyLimit large = new ConcurrencyLimit(MAX_CONCURRENT_LARGE);
+  private final ConcurrencyLimit large =
+      new ConcurrencyLimit(MAX_CONCURRENT_LARGE, S3Exception::busy);
 
   XmlElement read(Call call, String root) throws IOException {
     return optional(call, root)

@@ -4,12 +4,13 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.s3.Gateway.IssuedKey;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.Exchange;
 import io.skerry.s3.wire.S3Error;
+import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.S3Request;
 import io.skerry.s3.wire.WebIdentityRequest;
 import io.skerry.s3.wire.XmlWriter;
+import io.skerry.web.ConcurrencyLimit;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -20,7 +21,8 @@ public final class WebIdentity {
   private static final int MAX_CONCURRENT_EXCHANGES = 8;
 
   private final Gateway gateway;
-  private final ConcurrencyLimit limit = new ConcurrencyLimit(MAX_CONCURRENT_EXCHANGES);
+  private final ConcurrencyLimit limit =
+      new ConcurrencyLimit(MAX_CONCURRENT_EXCHANGES, S3Exception::busy);
 
   public WebIdentity(Gateway gateway) {
     this.gateway = gateway;

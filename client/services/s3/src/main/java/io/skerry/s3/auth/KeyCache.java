@@ -10,10 +10,10 @@ import io.skerry.client.s3.Gateway;
 import io.skerry.client.s3.Gateway.Login;
 import io.skerry.client.s3.Gateway.Proof;
 import io.skerry.proto.types.TemporaryKey;
-import io.skerry.s3.wire.ConcurrencyLimit;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
 import io.skerry.web.ClientCache;
+import io.skerry.web.ConcurrencyLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,7 +36,8 @@ public final class KeyCache implements AutoCloseable {
   private static final int MAX_CONCURRENT_LOGINS = 16;
 
   private final Gateway gateway;
-  private final ConcurrencyLimit loginLimit = new ConcurrencyLimit(MAX_CONCURRENT_LOGINS);
+  private final ConcurrencyLimit loginLimit =
+      new ConcurrencyLimit(MAX_CONCURRENT_LOGINS, S3Exception::busy);
   private final Cache<Scope, Login> logins =
       Caffeine.newBuilder()
           .maximumSize(MAX_SIGNING_KEYS)

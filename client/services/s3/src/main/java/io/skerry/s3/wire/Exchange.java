@@ -3,6 +3,7 @@ package io.skerry.s3.wire;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.web.Work;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

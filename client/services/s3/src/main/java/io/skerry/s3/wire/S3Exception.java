@@ -46,4 +46,9 @@ public final class S3Exception extends IOException {
   public synchronized Throwable fillInStackTrace() {
     return this;
   }
+
+  /// Returns the failure for a request that has waited too long for its turn.
+  public static S3Exception busy() {
+    return S3Error.SLOW_DOWN.because("The gateway is busy. Reduce the request rate.");
+  }
 }

@@ -1,4 +1,4 @@
-package io.skerry.s3.wire;
+package io.skerry.web;
 
 import java.io.IOException;
 

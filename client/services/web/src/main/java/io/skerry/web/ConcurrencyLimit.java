@@ -1,10 +1,11 @@
-package io.skerry.s3.wire;
+package io.skerry.web;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Limits how many requests do some expensive work at once. Thread-safe.
 public final class ConcurrencyLimit {
@@ -12,17 +13,19 @@ public final class ConcurrencyLimit {
 
   private final Semaphore permits;
 
-  public ConcurrencyLimit(int limit) {
+  private final Supplier<IOException> busy;
+
+  /// @param busy creates the failure for work that cannot start within 20 seconds
+  public ConcurrencyLimit(int limit, Supplier<IOException> busy) {
+    this.busy = busy;
     permits = new Semaphore(limit, true);
   }
 
   /// Runs work on this thread.
-  ///
-  /// @throws S3Exception SlowDown if the work cannot start in time
   public <T> T run(Work<T> work) throws IOException {
     try {
       if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw S3Error.SLOW_DOWN.because("The gateway is busy. Reduce the request rate.");
+        throw busy.get();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
