@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -58,6 +59,7 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
                     RejectedException.invalid(
                         "A link's directory can be at most " + Share.MAX_DEPTH + " levels deep"));
     requireAuthority(state, ancestry, found);
+    TreeOwnership.requireMayShare(state, caller, namespace.id(), directory);
     if (caller.isConfined() && caller.scope().directory() != directory.value()) {
       throw RejectedException.notPermitted(
           "This device is limited to a directory, and can link only to that and the files in it");

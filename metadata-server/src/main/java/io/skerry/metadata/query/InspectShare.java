@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -29,13 +30,15 @@ public record InspectShare(
               && Ancestry.of(state, namespace.id(), directory, Share.MAX_DEPTH)
                   .filter(
                       it ->
-                          it.inode().ownership().uid() == caller.uid()
+                          (it.inode().ownership().uid() == caller.uid()
+                                  || TreeOwnership.isHostOf(state, caller, it.inode()))
                               && it.role(state, caller).role().includes(NamespaceRole.WRITER))
                   .isPresent();
       return new SetShare.Directory(directory, owned, List.of());
     }
     FileTarget target = new FileTarget(namespace.id(), directory, List.of());
     Inode found = FileTypeChecks.requireDirectory(new PathWalk(state, caller).resolve(target));
+    TreeOwnership.requireMayShare(state, caller, namespace.id(), directory);
     boolean owned = Permissions.isOwnerOrSuperuser(caller, found);
     if (!owned) {
       Permissions.require(

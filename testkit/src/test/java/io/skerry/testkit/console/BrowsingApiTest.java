@@ -127,6 +127,34 @@ class BrowsingApiTest {
   }
 
   @Test
+  void memberCannotTakeOrPublishTheOwnersFiles(LocalCluster cluster) throws IOException {
+    String team = "/home/hana/hosted";
+    mkdir(hana, "/home/hana", "hosted").ok();
+    mkdir(hana, team, "plans").ok();
+    share(hana, team, "user:ivan", "writer").ok();
+    mkdir(ivan, "/home/ivan", "trap").ok();
+    var link = Map.of("path", "/home/ivan/trap", "days", 1, "password", "", "note", "");
+    String url = ivan.post("/api/links/create", link).ok().get("url").asText();
+    TestConsole visitor = shared.with("link." + url.substring(url.lastIndexOf('/') + 1));
+    visitor.get("/api/visit").ok();
+    assertEquals(1, done(ivan, false, team, item(ivan, "/home/ivan/trap")));
+    assertEquals(1, done(ivan, false, team + "/trap", item(ivan, team + "/plans")));
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.files().setMode(team + "/trap", 0700);
+    }
+
+    visitor.get("/api/visit").expect(404);
+    share(ivan, team + "/trap", "user:alice", "reader").expect(403);
+    ivan.post(
+            "/api/links/create",
+            Map.of("path", team + "/trap", "days", 1, "password", "", "note", ""))
+        .expect(403);
+    hana.post("/api/shares/remove", Map.of("path", team, "grantee", "user:ivan")).ok();
+    assertEquals(0, hana.get("/api/shares", "path", team).ok().size());
+    assertEquals(1, done(hana, false, team, item(hana, team + "/trap/plans")));
+  }
+
+  @Test
   void sortsAWholeLargeFolderOnRequest() throws IOException {
     List<String> names = IntStream.rangeClosed(1, 5_001).mapToObj(i -> "f" + i).toList();
     String folder = files.createDirectory(space.path("large"), 0755).path();

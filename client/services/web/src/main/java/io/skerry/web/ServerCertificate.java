@@ -11,15 +11,18 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.ssl.X509;
 
@@ -122,7 +125,21 @@ public final class ServerCertificate {
 
   /// Returns `preferred` if the certificate covers it, and otherwise the first name that it covers.
   String hostFor(String preferred) {
-    return covers(preferred) ? preferred : names.getHosts().stream().findFirst().orElse(preferred);
+    return covers(preferred) ? preferred : firstName().orElse(preferred);
+  }
+
+  /// Unlike Jetty's list of hosts, this keeps the certificate's order and includes addresses.
+  private Optional<String> firstName() {
+    try {
+      return Stream.ofNullable(chain.getFirst().getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .map(it -> String.valueOf(it.get(1)))
+          .filter(it -> !it.startsWith("*") && covers(it))
+          .findFirst()
+          .or(() -> names.getHosts().stream().findFirst());
+    } catch (CertificateParsingException e) {
+      return Optional.empty();
+    }
   }
 
   SslContextFactory.Server contextFactory() {

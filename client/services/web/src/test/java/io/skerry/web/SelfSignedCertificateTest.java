@@ -71,4 +71,13 @@ class SelfSignedCertificateTest {
   private String stored() throws IOException {
     return Files.readString(new SelfSignedCertificate(dir).file());
   }
+
+  @Test
+  void urlOfAWildcardListenerNamesTheAdvertisedHost() throws IOException {
+    for (String host : List.of("10.9.9.1", "zz.example")) {
+      var certificate =
+          new SelfSignedCertificate(dir).obtain(List.of(host, "localhost"), Instant.now());
+      assertEquals(host, certificate.hostFor("0.0.0.0"));
+    }
+  }
 }

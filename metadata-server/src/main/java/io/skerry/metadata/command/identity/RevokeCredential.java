@@ -38,7 +38,14 @@ public record RevokeCredential(
       List<Credential> credentials, List<Token> invitations, List<Credential> devices) {
     public static Dependents of(StateReader state, Credential creator) {
       if (creator.kind() != CredentialKind.DEVICE) {
-        return new Dependents(List.of(), List.of(), List.of());
+        // A token names only the device behind a session, so this covers the user's other sessions.
+        List<Token> invitations =
+            state.scanAll(Token.all()).stream()
+                .filter(it -> creator.kind() == CredentialKind.SESSION && it.use().isEmpty())
+                .filter(it -> it.role().isUser() && it.name().equals(creator.name()))
+                .filter(it -> it.terms().createdBy().equals(creator.terms().createdBy()))
+                .toList();
+        return new Dependents(List.of(), invitations, List.of());
       }
       List<Credential> created =
           state.scanAll(Credential.all()).stream()

@@ -128,7 +128,14 @@ final class SessionCalls {
   static void audit(String action, Credential session) {
     Audit.record(
         session.role().label() + '/' + session.name(),
-        action + ' ' + session.kind().label() + '/' + session.id(),
+        action
+            + ' '
+            + session.kind().label()
+            + '/'
+            + session.id()
+            + " ("
+            + session.terms().note()
+            + ')',
         "done");
   }
 }

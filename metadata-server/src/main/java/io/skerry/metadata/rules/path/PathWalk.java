@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -88,7 +89,10 @@ public final class PathWalk {
       return find(target, needed);
     }
     Inode found = find(ShareLinkPaths.confine(caller, target), needed.max(NamespaceRole.READER));
-    if (ShareLinkPaths.hides(caller, found)) {
+    // The link's directory may have been moved into another user's home directory.
+    InodeId root = new InodeId(caller.scope().directory());
+    if (ShareLinkPaths.hides(caller, found)
+        || TreeOwnership.isGuest(state, caller, found.namespace(), root)) {
       throw new RejectedException(ErrorCode.NOT_FOUND);
     }
     return found;

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Comparator;
 import java.util.List;
@@ -80,7 +81,15 @@ public final class Denials {
                 shown.orElse(inode.isDirectory() ? "a directory" : "the file"),
                 cause.reason(),
                 caller.names().user(inode.ownership().uid()),
-                cause.command().replace("%s", shown.map(Denials::quote).orElse("PATH"))));
+                cause
+                    .command()
+                    .replace("%s", shown.map(it -> quote(advisedPath(cause, it))).orElse("PATH"))));
+  }
+
+  /// Never suggests sharing a whole home directory.
+  private static String advisedPath(Cause cause, String path) {
+    boolean home = path.matches("/" + HomeNamespace.NAME + "/[^/]+");
+    return home && cause.command().startsWith("share ") ? path + "/FOLDER" : path;
   }
 
   private static Cause cause(Caller caller, Inode inode, List<Acl.Entry> acl, int bits) {

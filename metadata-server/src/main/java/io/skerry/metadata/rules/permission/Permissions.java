@@ -42,10 +42,11 @@ public final class Permissions {
         : new HistoryPermissions(state, caller).isAllowed(inode, bits);
   }
 
-  /// Checks only the inode's own mode and ACL.
+  /// Checks the inode's own mode and ACL, and the one exception in [TreeOwnership#isHostOf].
   public static boolean grants(StateReader state, Caller caller, Inode inode, int bits) {
     long acl = isOwnerOrSuperuser(caller, inode) ? 0 : inode.extras().acl();
-    return grants(caller, inode.ownership(), Acls.entries(state, inode.namespace(), acl), bits);
+    return grants(caller, inode.ownership(), Acls.entries(state, inode.namespace(), acl), bits)
+        || TreeOwnership.isHostOf(state, caller, inode);
   }
 
   static boolean grants(Caller caller, Inode.Ownership ownership, List<Acl.Entry> acl, int bits) {

@@ -35,14 +35,44 @@ public final class TreeOwnership {
       StateReader state, Caller caller, int namespace, InodeId directory) {
     return !caller.superuser()
         && !directory.equals(InodeId.ROOT)
-        && state
-            .get(Namespace.key(namespace))
-            .filter(it -> List.of(BucketNamespace.NAME, HomeNamespace.NAME).contains(it.name()))
+        && namespace(state, namespace)
             .filter(it -> Permissions.userRole(caller, it) != NamespaceRole.OWNER)
             .isPresent()
-        && top(state, namespace, directory)
-            .filter(it -> it.ownership().uid() == caller.uid())
-            .isEmpty();
+        && !ownsTop(state, caller, namespace, directory);
+  }
+
+  /// Returns whether this is another user's directory inside the caller's bucket or home directory.
+  /// Its mode and ACL do not bind the caller. Otherwise a guest could take the caller's files by
+  /// moving them there.
+  public static boolean isHostOf(StateReader state, Caller caller, Inode directory) {
+    return directory.isDirectory()
+        && directory.id().isLive()
+        && directory.ownership().uid() != caller.uid()
+        && caller.link().isEmpty()
+        && namespace(state, directory.namespace()).isPresent()
+        && ownsTop(state, caller, directory.namespace(), directory.id());
+  }
+
+  private static Optional<Namespace> namespace(StateReader state, int id) {
+    return state
+        .get(Namespace.key(id))
+        .filter(it -> List.of(BucketNamespace.NAME, HomeNamespace.NAME).contains(it.name()));
+  }
+
+  private static boolean ownsTop(
+      StateReader state, Caller caller, int namespace, InodeId directory) {
+    return top(state, namespace, directory)
+        .filter(it -> it.ownership().uid() == caller.uid())
+        .isPresent();
+  }
+
+  /// Refuses a guest's share or link, which could pass on the owner's files.
+  public static void requireMayShare(
+      StateReader state, Caller caller, int namespace, InodeId directory) throws RejectedException {
+    if (isGuest(state, caller, namespace, directory)) {
+      throw RejectedException.notPermitted(
+          "Only the owner of this home directory or bucket can share or publish anything in it");
+    }
   }
 
   /// Refuses an irreversible deletion by a guest.

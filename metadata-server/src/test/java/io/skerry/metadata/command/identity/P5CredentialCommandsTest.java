@@ -365,6 +365,17 @@ class P5CredentialCommandsTest {
     assertEquals(20, root.scanAll(Token.all()).size());
   }
 
+  @Test
+  void revokedSessionLeavesNoInvitationBehind() {
+    Credential stolen = session(Role.USER, "alice", FIRST_ADMIN);
+    byte[] own = invite(Role.USER, "alice", TokenScope.FULL, "");
+    byte[] fromAdmin = invite(Role.USER, "alice", TokenScope.FULL, FIRST_ADMIN);
+    runOk(revoke(ALICE, "", stolen));
+
+    assertRejected(ErrorCode.TOKEN_REFUSED, new CreateSession(own, "aa".repeat(32), 0, ""));
+    runOk(new CreateSession(fromAdmin, "bb".repeat(32), 0, ""));
+  }
+
   private Credential session(Role role, String name, String creator) {
     byte[] token = invite(role, name, TokenScope.FULL, creator);
     String hash = "ee%014x".formatted(++serial).repeat(4);

@@ -49,7 +49,7 @@ public final class Call {
     return Content.Source.asInputStream(request);
   }
 
-  /// Returns a short description of the caller for listings, such as "Firefox on Linux".
+  /// Returns a short description of the caller for listings, such as "Firefox on Linux, 10.0.0.7".
   public String browser() {
     String agent = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.USER_AGENT), "");
     // Each browser and system also names those that it imitates, which come later in these lists.
@@ -63,7 +63,9 @@ public final class Call {
             .filter(agent::contains)
             .findFirst()
             .map(" on "::concat)
-            .orElse("");
+            .orElse("")
+        + ", "
+        + Request.getRemoteAddr(request);
   }
 
   /// Returns the declared length of the body in bytes, or -1 if it is unknown.

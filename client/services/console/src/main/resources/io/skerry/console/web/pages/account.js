@@ -51,7 +51,7 @@ function CreateButton({ kind: { title, path, lifetimes, result }, onCreate }) {
       <${Field} label="Name" name="note" required maxlength="200" hint="What it is for, such as nightly backup." />
       <${Field} label="Expires" name="days" options=${lifetimes} />
       <${Field} label="Limit to a folder" name="directory" placeholder="Everything that you can access"
-        hint="A path such as /team/reports." />
+        hint="A path such as /home/${session.get().user}/reports." />
       <${Field} type="checkbox" label="Read only" name="readOnly" />
     <//>`);
   return html`<${Button} small kind="primary" icon="plus" onClick=${open}>${title}<//>`;
@@ -74,8 +74,8 @@ const ConnectDevice = ({ consoleUrl }) => html`
         </li>`}
       <li>
         <p>Keep a local copy of a folder in sync, or mount it. Replace the paths with your own.</p>
-        <${CommandLine} text="skerry sync add ~/reports /team/reports --start" />
-        <${CommandLine} text="mkdir -p ~/team && skerry mount /team ~/team" />
+        <${CommandLine} text="skerry sync add ~/Skerry /home/${session.get().user} --start" />
+        <${CommandLine} text="mkdir -p ~/mounted && skerry mount /home/${session.get().user} ~/mounted" />
       </li>
     </ol>
   <//>`;

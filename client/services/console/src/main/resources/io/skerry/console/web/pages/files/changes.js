@@ -4,6 +4,7 @@ import { duration, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { confirm, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
 import { Name, printable } from './names.js';
+import { isWithin } from './paths.js';
 
 export function createFolder(parent, done) {
   openDialog(html`
@@ -40,6 +41,16 @@ function describeDeletion(entries, { retentionMillis: retention, versioned }) {
   return `${subject} ${fate} ${linked ? unlinking : ''}`;
 }
 
+/** Says who else is affected. Deleting must stay possible if that cannot be found out. */
+async function describeAudience(entries) {
+  const parent = entries[0].path.replace(/\/[^/]*$/, '');
+  const affected = (endpoint) => get(endpoint, { path: parent })
+    .then((all) => all.some((it) => entries.some(({ path }) => isWithin(it.path, path))), () => false);
+  const [shared, linked] = await Promise.all(['/api/shares', '/api/links'].map(affected));
+  return (shared ? ' The people with whom it is shared lose it too.' : '') +
+    (linked ? ' Its public links end for good, even if you restore it.' : '');
+}
+
 async function confirmDeletion(entries, done) {
   const plan = await get('/api/files/deletion-plan', { path: entries[0].path });
   const usual = plan.retentionMillis ? 'trash' : 'delete';
@@ -49,7 +60,7 @@ async function confirmDeletion(entries, done) {
   let remaining = entries;
   confirm({
     title: html`Delete ${entries.length > 1 ? subject : html`<${Name} text=${entries[0].name} />`}?`,
-    message: describeDeletion(entries, plan),
+    message: describeDeletion(entries, plan) + await describeAudience(entries),
     action: trashed ? 'Move to trash' : 'Delete',
     async onConfirm() {
       const failures = new Map();

@@ -61,6 +61,7 @@ function FolderPicker({ entries, mode, done }) {
   const can = useQuery(folder ? '/api/files/access' : null, { path: folder }).data;
   const shares = useQuery(folder ? '/api/shares' : null, { path: folder }).data ?? [];
   const members = new Set(shares.filter(({ path }) => isWithin(folder, path)).map((it) => granteeName(it.grantee)));
+  const links = useQuery(folder ? '/api/links' : null, { path: folder }).data ?? [];
   const list = useRef();
   function open(path) {
     setFolder(path);
@@ -94,6 +95,8 @@ function FolderPicker({ entries, mode, done }) {
         </div>`}
       ${can && !can.write && html`<p class="muted">You cannot add files to this folder.</p>`}
       ${can?.write && members.size > 0 && html`<${Notice}>This folder is shared with ${[...members].join(', ')}.<//>`}
+      ${can?.write && links.some(({ path }) => isWithin(folder, path)) && html`
+        <${Notice} tone="warn">This folder has a public link. People who have it can download what you add.<//>`}
       ${moving && can?.write && locate(folder).namespace !== origin.namespace && html`
         <${Notice} tone="warn">
           Shares, links and earlier versions do not follow a move from /${origin.namespace} to

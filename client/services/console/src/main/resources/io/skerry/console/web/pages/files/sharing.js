@@ -94,6 +94,9 @@ function PeopleSection({ entry: { path, type }, onChange }) {
       setState({ notes: warnings(grantee, !role, result) });
       return true;
     } catch (failure) {
+      if (role && failure.status === 400 && grantee.startsWith('user:')) {
+        failure.message += '. A colleague appears here after signing in for the first time.';
+      }
       setState({ error: failure });
       return false;
     } finally {
