@@ -56,8 +56,8 @@ class ConsoleCommandTest {
 
   @Test
   void signsInWithoutServersAndReplacesUsedLink(LocalCluster cluster) throws Exception {
-    Path file = home.resolve("link");
-    try (Running running = new Running("--link-file", "link");
+    Path file = home.resolve("link.txt");
+    try (Running running = new Running("--link-file", "link.txt");
         TestConsole client = new TestConsole(cluster, "bob")) {
       assertNull(running.url().getFragment());
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
