@@ -1,4 +1,4 @@
-import { post, session } from '../lib/api.js';
+import { post, session, site } from '../lib/api.js';
 import { dateTime } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
@@ -66,7 +66,10 @@ const ConnectDevice = ({ consoleUrl }) => html`
   <${Card} title="Connect a device" description="For a Linux computer on which Skerry is installed.">
     <ol class="steps">
       ${consoleUrl ? html`
-        <li><p>Run this command on the computer.</p><${CommandLine} text="skerry login ${consoleUrl}" /></li>
+        <li>
+          <p>Run this command on the computer.</p>
+          <${CommandLine} text=${site.get().loginCommand ?? `skerry login ${consoleUrl}`} />
+        </li>
         <li><p><a href="${consoleUrl}/#/connect">Confirm the code</a> that it shows.</p></li>` : html`
         <li>
           <p>Run a join command on the computer.</p>
