@@ -57,7 +57,8 @@ public final class MockProvider implements AutoCloseable {
   private static final String LOGIN_PAGE =
       """
       <!doctype html><title>Provider</title><link rel="icon" href="data:,">
-      <form method="post"><input name="username"><button type="submit">Sign in</button></form>""";
+      <form method="post"><input name="username"><button type="submit">Sign in</button></form>\
+      """;
 
   private final NettyWrapper server = new NettyWrapper();
   private final Route protocol;
