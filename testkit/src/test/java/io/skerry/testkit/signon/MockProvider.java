@@ -22,9 +22,14 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ProviderSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.HashMap;
@@ -81,6 +86,44 @@ public final class MockProvider implements AutoCloseable {
     server.start(InetAddress.getLoopbackAddress(), 0, this::handle);
     setPerson("carol", "staff");
     setPerson("dave", "staff");
+    try {
+      warmUp();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Signs in once without a deadline. On a busy machine, loading the classes of both ends takes
+  /// longer than the servers wait for a provider.
+  private void warmUp() throws IOException {
+    String client = "client_id=" + CLIENT + "&redirect_uri=http://localhost/";
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      for (String path : List.of("/.well-known/openid-configuration", "/jwks")) {
+        var get = HttpRequest.newBuilder(URI.create(issuer() + path));
+        var _ = http.send(get.build(), BodyHandlers.ofString());
+      }
+      String code =
+          code(issuer() + "/authorize?response_type=code&scope=openid&state=s&" + client, "carol");
+      var post =
+          HttpRequest.newBuilder(URI.create(issuer() + "/token"))
+              .header("Authorization", basicAuthorization())
+              .header("Content-Type", "application/x-www-form-urlencoded")
+              .POST(
+                  BodyPublishers.ofString(
+                      "grant_type=authorization_code&code=" + code + '&' + client));
+      var response = http.send(post.build(), BodyHandlers.ofString());
+      if (response.statusCode() != 200) {
+        throw new IOException(response.body());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    }
+  }
+
+  private static String basicAuthorization() {
+    return new ClientSecretBasic(new ClientID(CLIENT), new Secret(SECRET))
+        .toHTTPAuthorizationHeader();
   }
 
   public String issuer() {
@@ -184,9 +227,7 @@ public final class MockProvider implements AutoCloseable {
   }
 
   private OAuth2HttpResponse token(OAuth2HttpRequest request) throws ParseException, JOSEException {
-    String expected =
-        new ClientSecretBasic(new ClientID(CLIENT), new Secret(SECRET)).toHTTPAuthorizationHeader();
-    if (!expected.equals(request.getHeaders().get("Authorization"))) {
+    if (!basicAuthorization().equals(request.getHeaders().get("Authorization"))) {
       return json(401, Map.of("error", "invalid_client"));
     }
     OAuth2HttpResponse response = protocol.invoke(request);
