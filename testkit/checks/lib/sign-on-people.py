@@ -242,7 +242,7 @@ def disable():
     await_true("the offline edit", lambda: run("cat /demo/dave/offline", "dave").stdout == "kept")
     succeed("ls /demo/dave", "job")
     require(sync.poll() is None, "sync has exited")
-    print("disabling dave ends his access within the lease; after he signs in, sync sends his offline edit")
+    print("disabling dave ends access within the lease; after a new sign-in, sync sends the offline edit")
 
 
 configure()

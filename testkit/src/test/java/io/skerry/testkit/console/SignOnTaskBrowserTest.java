@@ -161,7 +161,7 @@ class SignOnTaskBrowserTest {
     browser.awaitText("You have signed out");
   }
 
-  /// Loads a page anew, even if only the fragment differs.
+  /// Reloads the page, even if only the fragment differs.
   private void visit(String page) {
     browser.driver().get("about:blank");
     browser.driver().get(page);

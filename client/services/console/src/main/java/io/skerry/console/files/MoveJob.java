@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class MoveJob extends Job implements TransferListener {
   private static final int MAX_NUMBERED_NAMES = 1_000;
 
-  /// Between namespaces, data passes through the buffers of this process, whoever the user is.
+  /// Between namespaces, data passes through the buffers of this process, which all users share.
   private static final Semaphore DATA_COPIES = new Semaphore(4, /* fair= */ true);
 
   /// An entry that the user selected. Without `keepBoth` or `replace`, a conflict is a failure.

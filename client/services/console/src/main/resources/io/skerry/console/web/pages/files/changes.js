@@ -48,7 +48,7 @@ async function describeAudience(entries) {
     .then((all) => all.some((it) => entries.some(({ path }) => isWithin(it.path, path))), () => false);
   const [shared, linked] = await Promise.all(['/api/shares', '/api/links'].map(affected));
   return (shared ? ' The people with whom it is shared lose it too.' : '') +
-    (linked ? ' Its public links end for good, even if you restore it.' : '');
+    (linked ? ' Its public links end permanently, even if you restore it.' : '');
 }
 
 async function confirmDeletion(entries, done) {
