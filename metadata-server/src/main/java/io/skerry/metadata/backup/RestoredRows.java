@@ -79,6 +79,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
               .filter(r -> r.liveBytes() != 0)
               .map(RestoredRows::withoutRetainedReplicas);
       case MIRROR -> Optional.of(((Mirror) row).restored(GAP));
+      case MIRROR_PARTNER, HANDOVERS, SITE_NAME -> Optional.of(row);
       // Tokens may have been used or revoked after the backup.
       case TOKEN -> Optional.empty();
       case CREDENTIAL -> Optional.of(row).filter(RestoredRows::isLongLived);

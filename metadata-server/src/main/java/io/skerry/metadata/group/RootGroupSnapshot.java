@@ -25,6 +25,7 @@ import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
@@ -35,6 +36,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.store.StoreDescriptor;
@@ -95,6 +97,7 @@ public final class RootGroupSnapshot {
   private final Optional<Secret> caKey;
   private final Optional<Secret> caCertificate;
   private final long caRetirementMillis;
+  private final Optional<SiteName> siteName;
   private final Map<String, Node> nodesByName = new HashMap<>();
   private final Set<String> revokedCredentialIds = new HashSet<>();
 
@@ -108,6 +111,7 @@ public final class RootGroupSnapshot {
     List<User> accounts = all(state, User.all());
     accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
+    siteName = state.get(SiteName.singletonKey());
     provider = state.get(IdentityProvider.singletonKey());
     all(state, ProviderAccount.all()).stream()
         .filter(row -> !row.user().isEmpty())
@@ -189,6 +193,13 @@ public final class RootGroupSnapshot {
   /// Empty until the first leader has bootstrapped the cluster.
   public Optional<ClusterIdentity> cluster() {
     return cluster;
+  }
+
+  /// Returns the name by which mirror partners know this cluster. Requires a bootstrapped cluster.
+  public String siteName() {
+    return siteName
+        .map(SiteName::name)
+        .orElseGet(() -> PartnerSite.defaultName(cluster.orElseThrow().cluster()));
   }
 
   /// Returns the external stores that have not been removed.

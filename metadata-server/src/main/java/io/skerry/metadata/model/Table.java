@@ -87,7 +87,10 @@ public enum Table {
   DELETE_MARKER(102),
   PROVIDER_ACCOUNT(103),
   ACTIVITY(104),
-  IDENTITY_PROVIDER(105);
+  IDENTITY_PROVIDER(105),
+  MIRROR_PARTNER(106),
+  HANDOVERS(107),
+  SITE_NAME(117);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -9,12 +9,14 @@ import io.skerry.transport.security.ServerNames;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -73,6 +75,12 @@ public final class CertificateAuthority {
 
   private static final Pattern RESERVED =
       Pattern.compile("(.*\\.)?skerry", Pattern.CASE_INSENSITIVE);
+
+  private static final String STATEMENT_ALGORITHM = "SHA256withRSA";
+
+  /// No certificate starts like this, so the signature of a statement cannot serve as one's.
+  private static final byte[] STATEMENT_PREFIX =
+      "skerry-statement-v1\n".getBytes(StandardCharsets.US_ASCII);
 
   private final PrivateKey key;
   private final X509Certificate certificate;
@@ -206,6 +214,25 @@ public final class CertificateAuthority {
   /// Returns the PEM chain that the holder of a certificate from this CA presents.
   public String chain(X509Certificate leaf) {
     return Pem.encode(Stream.concat(Stream.of(leaf), certificates.cross().stream()).toList());
+  }
+
+  /// Signs a statement for a mirror partner.
+  public byte[] signStatement(byte[] body) throws GeneralSecurityException {
+    Signature signature = Signature.getInstance(STATEMENT_ALGORITHM);
+    signature.initSign(key);
+    signature.update(STATEMENT_PREFIX);
+    signature.update(body);
+    return signature.sign();
+  }
+
+  /// Returns whether a CA made this result of [#signStatement].
+  public static boolean hasSigned(X509Certificate ca, byte[] body, byte[] signed)
+      throws GeneralSecurityException {
+    Signature signature = Signature.getInstance(STATEMENT_ALGORITHM);
+    signature.initVerify(ca.getPublicKey());
+    signature.update(STATEMENT_PREFIX);
+    signature.update(body);
+    return signature.verify(signed);
   }
 
   /// Returns the private key in PKCS #8 format. Use only for wrapping.

@@ -131,6 +131,12 @@ public final class KeyRing {
     return Arrays.copyOf(Macs.sign(macSecret(mac), purpose), SUCCESSION_PROOF_BYTES);
   }
 
+  /// Derives the key with which mirror partners encrypt secrets for this cluster.
+  public SealingKey sealingKey(Secret mac) {
+    byte[] purpose = "skerry-sealing-key-v1".getBytes(StandardCharsets.UTF_8);
+    return new SealingKey(Macs.sign(macSecret(mac), purpose));
+  }
+
   /// Derives the secret of a join or access token from the request that creates it.
   public byte[] tokenSecret(Secret mac, String request) {
     byte[] name = ("skerry-join-token-v1|" + request).getBytes(StandardCharsets.UTF_8);

@@ -61,6 +61,7 @@ import io.skerry.metadata.rpc.admin.BackupSource;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
 import io.skerry.metadata.rpc.admin.MirrorHandlers;
+import io.skerry.metadata.rpc.admin.PartnerHandlers;
 import io.skerry.metadata.rpc.admin.ServerDescriber;
 import io.skerry.metadata.rpc.admin.StoreHandlers;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
@@ -371,6 +372,7 @@ public final class MetadataServer implements AutoCloseable {
         new GatewayHandlers(shared, clusterView.servers(), provider).bindService(),
         new SignOnHandlers(shared, provider).bindService(),
         new MirrorHandlers(shared).bindService(),
+        new PartnerHandlers(shared, clusterView.servers()).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared, backups.toStores())).bindService(),
         new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),

@@ -78,7 +78,10 @@ import io.skerry.metadata.model.keys.Reencryption;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorPartner;
+import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
@@ -107,6 +110,7 @@ import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.Handover;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Job;
@@ -116,6 +120,7 @@ import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.PackRange;
+import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
@@ -363,6 +368,23 @@ public final class SampleRows {
           new DeletedAccount(false, 1005, "carol", 1_900_000_000_000L),
           new DeletedAccount(true, 3000, "staff", 0),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
+          new SiteName("paris"),
+          new MirrorPartner(
+              7,
+              "id",
+              new PartnerSite("c", "lyon", "ca", List.of("h:1"), "s3", "web"),
+              "k",
+              5,
+              "d"),
+          new Handovers(
+              7,
+              List.of(
+                  new Handover(
+                      "c",
+                      "d",
+                      5,
+                      true,
+                      Optional.of(new MirrorRecoveryPoint("f", Instant.ofEpochSecond(4)))))),
           new IssuedCredential("user/a", IssuedCredential.Kind.CERTIFICATE, "ab", "::1", 2),
           new Mirror(
               3,

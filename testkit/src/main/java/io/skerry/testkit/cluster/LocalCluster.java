@@ -57,6 +57,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, ClusterNode> servers = new LinkedHashMap<>();
   private final Consumer<ClusterNode> beforeStart;
   private int storageNodes;
+  private boolean withUsers = true;
 
   private LocalCluster(ClusterSpec spec, Path directory, Consumer<ClusterNode> beforeStart) {
     this.spec = spec;
@@ -72,6 +73,14 @@ public final class LocalCluster implements AutoCloseable {
   /// Starts a cluster under a directory and waits until it can store a file.
   public static LocalCluster start(ClusterSpec spec, Path directory) {
     return start(spec, directory, server -> {});
+  }
+
+  /// Starts a cluster without namespaces, whose only user is its administrator.
+  public static LocalCluster startEmpty(ClusterSpec spec, Path directory) {
+    AotCaches.ensureBuilt();
+    LocalCluster cluster = new LocalCluster(spec, directory, server -> {});
+    cluster.withUsers = false;
+    return start(cluster);
   }
 
   /// Starts a cluster with a hook for customizing its servers.
@@ -337,7 +346,9 @@ public final class LocalCluster implements AutoCloseable {
       addStorageNode();
     }
     awaitStorageNodesUp(spec.storage());
-    prepareUsers();
+    if (withUsers) {
+      prepareUsers();
+    }
   }
 
   private void launch(ClusterNode server) {
@@ -348,10 +359,11 @@ public final class LocalCluster implements AutoCloseable {
 
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
+      // Tests may add storage nodes later.
       new Provisioner(layout, admin)
-          .createDemo(Provisioner.REPLICAS, false); // tests may add storage nodes later
+          .createDemo(spec.storage() == 1 ? 1 : Provisioner.REPLICAS, false);
       poll().until(() -> isPlacementReady(admin.cluster().describe()));
-      if (spec.storage() >= Provisioner.REPLICAS) {
+      if (spec.storage() == 1 || spec.storage() >= Provisioner.REPLICAS) {
         awaitWritable();
       }
     } catch (IOException e) {

@@ -57,6 +57,7 @@ class P5OperatorRoleTest {
       KeyService/DescribeCa
       KeyService/ListKeys
       MirrorService/ListMirrors
+      PartnerService/LocateNamespaces
       SignOnService/DescribeProvider
       StoreService/ListStores
       SyncJobService/ListSyncJobs

@@ -83,7 +83,8 @@ class P5ScopedCallsTest {
           "ClusterService/WhoAmI",
           "CredentialService/FindConsole",
           "CredentialService/ListCredentials",
-          "LinkService/ListLinks");
+          "LinkService/ListLinks",
+          "PartnerService/LocateNamespaces");
 
   /// These can succeed although the request names a file outside: they ignore it, or report an
   /// error for each entry.

@@ -37,9 +37,6 @@ record LinkRows(MirrorLink local, MirrorLink remote) {
 
   static String peerOf(MirrorLink row) {
     MirrorConfig.Peer peer = row.peer();
-    return "/"
-        + peer.namespace()
-        + " at "
-        + (peer.address().isEmpty() ? "cluster " + peer.clusterId() : peer.address());
+    return "/" + peer.namespace() + " at " + peer.siteName();
   }
 }

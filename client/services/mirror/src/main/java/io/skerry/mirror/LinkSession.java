@@ -39,6 +39,7 @@ final class LinkSession implements Closeable {
   private final List<ChangeTracker> trackers = new ArrayList<>();
   private final LinkProgress progress;
   private final Rounds rounds;
+  private final SiteRelay sites;
   private final LinkVerifier verifier;
   private final RoundSchedule schedule = new RoundSchedule();
   private final Stopwatch uptime = new Stopwatch();
@@ -46,6 +47,7 @@ final class LinkSession implements Closeable {
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<String> logged = new AtomicReference<>("");
   private volatile String error = "";
+  private volatile String relayError = "";
   private volatile boolean closed;
 
   /// The revisions of the rows at which the last step failed; empty if it did not.
@@ -60,6 +62,7 @@ final class LinkSession implements Closeable {
     trackers.add(new ChangeTracker(link.remote(), directory.resolve("remote.cursor"), this::wake));
     progress = new LinkProgress(trackers, link.log());
     rounds = new Rounds(link, progress);
+    sites = new SiteRelay(link);
     verifier = new LinkVerifier(link, rounds);
   }
 
@@ -140,7 +143,11 @@ final class LinkSession implements Closeable {
   }
 
   private String problem() {
-    return local.problem().or(remote::problem).orElse(error.isEmpty() ? verifier.failure() : error);
+    return local
+        .problem()
+        .or(remote::problem)
+        .or(() -> Stream.of(error, relayError).filter(it -> !it.isEmpty()).findFirst())
+        .orElseGet(verifier::failure);
   }
 
   private MirrorReport report() {
@@ -182,6 +189,7 @@ final class LinkSession implements Closeable {
   Optional<MirrorService.Exit> run(Supplier<Boolean> stopped)
       throws IOException, InterruptedException {
     repeat("log", this::logProblem);
+    repeat("sites", this::relaySites);
     repeat(
         "verifier",
         () -> {
@@ -209,6 +217,18 @@ final class LinkSession implements Closeable {
       boolean _ = wakeups.tryAcquire(delay, TimeUnit.MILLISECONDS);
     }
     return Optional.of(MirrorService.Exit.STOPPED);
+  }
+
+  private void relaySites() throws InterruptedException {
+    try {
+      if (isUsable()) {
+        sites.relay();
+      }
+      relayError = "";
+    } catch (SkerryException e) {
+      relayError = describe(e);
+    }
+    Thread.sleep(POLL_MILLIS);
   }
 
   /// Executes a step if one is due, and returns the time until the next in milliseconds.
@@ -323,7 +343,10 @@ final class LinkSession implements Closeable {
   /// Returns false if the rows changed during the step.
   private boolean execute(LinkRows rows, Step step) throws IOException {
     try {
+      // A promotion must know the earlier handovers, and a demoted side must learn of the new one.
+      sites.relay();
       new RoleChanges(link, rounds::copy).execute(step);
+      sites.relay();
       error = "";
       return true;
     } catch (IOException | RuntimeException e) {
@@ -375,6 +398,7 @@ final class LinkSession implements Closeable {
       if (!isUsable()) {
         throw new IOException(problem());
       }
+      sites.relay();
       Step step = settleRoles();
       Optional<SyncReport> report = Optional.empty();
       if (confirmDeletions() || wanted) {

@@ -3,6 +3,7 @@ package io.skerry.mirror;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
+import io.skerry.client.admin.Partners;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
@@ -95,6 +96,14 @@ final class LinkSide {
 
   synchronized void commit(MirrorRecoveryPoint point, Set<String> retained) throws SkerryException {
     remember(mirrors.commitRecoveryPoint(namespace, id, point, retained));
+  }
+
+  Partners.Description describeSite(String knownDigest) throws SkerryException {
+    return client.cluster().partners().describe(namespace, id, knownDigest);
+  }
+
+  void updatePartner(String statement) throws SkerryException {
+    client.cluster().partners().update(namespace, id, statement);
   }
 
   void report(MirrorReport report) throws SkerryException {

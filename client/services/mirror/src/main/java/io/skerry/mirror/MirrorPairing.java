@@ -129,6 +129,7 @@ public final class MirrorPairing {
             .anyMatch(side -> side.account().equals(plan.token().account()));
     boolean existed = stored || connect(previous);
     LinkDirectory link = LinkDirectory.read(directory);
+    introduce(link);
     long version = 0;
     for (LinkDirectory.Side side : List.of(link.local(), link.remote())) {
       try (Skerry client = Skerry.connect(side.config())) {
@@ -152,6 +153,16 @@ public final class MirrorPairing {
                       wanted.options())));
     }
     return new Result(row, link, existed);
+  }
+
+  /// Makes each side trust the other's CA, which an identity can do only while it is pairing.
+  private static void introduce(LinkDirectory link) throws IOException {
+    try (Skerry local = Skerry.connect(link.local().config());
+        Skerry remote = Skerry.connect(link.remote().config())) {
+      var first = new LinkSide(local, link.local().namespace(), link.id());
+      var second = new LinkSide(remote, link.remote().namespace(), link.id());
+      new SiteRelay(new Link(link, first, second, _ -> {})).relay();
+    }
   }
 
   /// Returns this link's directory from an earlier pairing. Refuses one with other contents, which
@@ -276,7 +287,7 @@ public final class MirrorPairing {
       remote.mirrors().create(there);
     } catch (SkerryException e) {
       throw new SkerryException(
-          e.errorCode(), "", "at " + here.peer().address() + ": " + e.getMessage(), e);
+          e.errorCode(), "", "at " + here.peer().siteName() + ": " + e.getMessage(), e);
     }
     if (here.leaf()) {
       mirrors.create(here);

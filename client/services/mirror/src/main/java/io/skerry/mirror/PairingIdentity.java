@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// A mirror identity that was just issued, and a client that uses it.
-record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry client)
+record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry client, String site)
     implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -46,7 +46,14 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
               Pem.certificates(joined.certificateChain()),
               TrustBundle.parse(joined.ca()));
       ClientConfig config = ClientConfig.of(joined.cluster(), joined.metadataServers(), tls);
-      return new PairingIdentity(token.account(), joined, Skerry.connect(config));
+      Skerry client = Skerry.connect(config);
+      try {
+        String site = client.cluster().partners().locateNamespaces().site().name();
+        return new PairingIdentity(token.account(), joined, client, site);
+      } catch (SkerryException e) {
+        client.close();
+        throw e;
+      }
     } catch (GeneralSecurityException e) {
       throw new IOException("the cluster issued an invalid certificate", e);
     }
@@ -72,8 +79,7 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
 
   /// Describes this side for the row of the other.
   MirrorConfig.Peer asPeer() {
-    return new MirrorConfig.Peer(
-        joined.cluster(), account.namespace(), joined.metadataServers().get(0));
+    return new MirrorConfig.Peer(joined.cluster(), account.namespace(), site);
   }
 
   Optional<MirrorLink> find(String id) throws SkerryException {

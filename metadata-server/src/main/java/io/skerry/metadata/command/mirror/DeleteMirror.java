@@ -8,6 +8,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -31,6 +32,7 @@ public record DeleteMirror(MirrorAccess access) implements ClientCommand {
       throw notPermitted("Only an administrator of this cluster can delete mirror " + link.name());
     }
     new LinkSnapshots(state, link).retain(Optional.empty(), List.of());
+    state.delete(MirrorPartner.key(link));
     Mirror last = state.mirrors(link.namespace()).getLast();
     state.put(last.withSlot(link.slot()));
     state.delete(last.key());

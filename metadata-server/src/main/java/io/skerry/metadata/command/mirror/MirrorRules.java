@@ -49,7 +49,7 @@ final class MirrorRules {
       throw invalid("A frozen mirror needs a reason, and other roles have none");
     }
     MirrorConfig.Peer peer = config.peer();
-    if (Stream.of(peer.clusterId(), peer.namespace(), peer.address(), config.principal())
+    if (Stream.of(peer.clusterId(), peer.namespace(), peer.site(), config.principal())
         .anyMatch(it -> !printable(it).equals(it))) {
       throw invalid("The peer or principal of a mirror is too long or has control characters");
     }

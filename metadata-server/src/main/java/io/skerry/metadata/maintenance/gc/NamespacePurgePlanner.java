@@ -42,6 +42,7 @@ public final class NamespacePurgePlanner {
   private static boolean needsSweep(Table table) {
     return switch (table) {
       case FEED_TIMELINE, COMPACTION_CANDIDATE, QUOTA_SCAN, PENDING_REENCRYPTION -> true;
+      case MIRROR_PARTNER, HANDOVERS -> true;
       // Removed by a step of their own.
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> false;
       case TRASH, STAGED, FEED, COUNTER, REENCRYPTION, NAMESPACE, MIRROR -> false;
@@ -62,6 +63,7 @@ public final class NamespacePurgePlanner {
       case RETIRED_KEY, CREDENTIAL, TOKEN, USER -> false;
       // Not part of a namespace.
       case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;
+      case SITE_NAME -> false;
       case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, ACTIVITY, USER_GROUP -> false;
       case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_CREDENTIAL -> false;
       case DELETED_NAMESPACE, DELETED_ACCOUNT, IDENTITY_PROVIDER, PROVIDER_ACCOUNT -> false;

@@ -8,6 +8,7 @@ import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
 import io.skerry.metadata.command.mirror.DeleteMirror;
 import io.skerry.metadata.command.mirror.MirrorAccess;
+import io.skerry.metadata.command.mirror.RecordHandover;
 import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
@@ -153,7 +154,9 @@ public final class MirrorHandlers implements BindableService {
   private MirrorInfo update(UpdateMirrorRequest request) {
     Side side = resolve(request.getLink());
     MirrorConfig config = config(request.getConfig());
-    ClientCommand command = new UpdateMirror(side.access(), request.getRevision(), config);
+    ClientCommand command =
+        new RecordHandover(
+            mutations.nowNanos(), new UpdateMirror(side.access(), request.getRevision(), config));
     return Audit.recordChange(
         "UpdateMirror " + side.describe() + describe(config), () -> apply(side, command));
   }

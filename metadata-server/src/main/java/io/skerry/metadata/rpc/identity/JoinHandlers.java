@@ -317,7 +317,7 @@ public final class JoinHandlers implements BindableService {
     return sha256(input.toByteArray());
   }
 
-  static byte[] sha256(byte[] secret) {
+  public static byte[] sha256(byte[] secret) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(secret);
     } catch (GeneralSecurityException e) {

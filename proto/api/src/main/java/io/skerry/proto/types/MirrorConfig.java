@@ -62,11 +62,16 @@ public record MirrorConfig(
 
   /// The other side.
   ///
-  /// @param address a server of that cluster, to tell users where to write; may be empty
-  public record Peer(String clusterId, String namespace, String address) {
+  /// @param site the name of that cluster, as it last stated it; empty before that
+  public record Peer(String clusterId, String namespace, String site) {
     /// Returns the namespace and its location, for messages.
     public String describe() {
-      return "/" + namespace + (address.isEmpty() ? " in cluster " + clusterId : " at " + address);
+      return "/" + namespace + " at " + siteName();
+    }
+
+    /// Returns [#site], or else the cluster's default name.
+    public String siteName() {
+      return site.isEmpty() ? PartnerSite.defaultName(clusterId) : site;
     }
   }
 

@@ -25,7 +25,7 @@ public final class MirrorMessages {
             .setEpoch(r.epoch())
             .setPeerCluster(r.peer().clusterId())
             .setPeerNamespace(r.peer().namespace())
-            .setPeerAddress(r.peer().address())
+            .setPeerSite(r.peer().site())
             .setPrincipal(r.principal())
             .setSettingsVersion(r.settings().version())
             .setPaused(r.settings().paused())
@@ -75,7 +75,7 @@ public final class MirrorMessages {
             .filter(it -> !it.isEmpty())
             .map(MirrorConfig.FreezeReason::valueOf),
         r.getEpoch(),
-        new MirrorConfig.Peer(r.getPeerCluster(), r.getPeerNamespace(), r.getPeerAddress()),
+        new MirrorConfig.Peer(r.getPeerCluster(), r.getPeerNamespace(), r.getPeerSite()),
         r.getPrincipal(),
         new MirrorConfig.Settings(
             r.getSettingsVersion(),

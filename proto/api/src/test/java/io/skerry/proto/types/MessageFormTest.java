@@ -27,6 +27,7 @@ import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.ObjectServiceOuterClass;
+import io.skerry.proto.rpc.PartnerServiceOuterClass;
 import io.skerry.proto.rpc.PeerServiceOuterClass;
 import io.skerry.proto.rpc.ShareServiceOuterClass;
 import io.skerry.proto.rpc.SignOnServiceOuterClass;
@@ -86,6 +87,7 @@ final class MessageFormTest {
           SignOnServiceOuterClass.getDescriptor(),
           Mirror.getDescriptor(),
           MirrorServiceOuterClass.getDescriptor(),
+          PartnerServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),
           Rows.getDescriptor());
 

@@ -21,6 +21,7 @@ final class RoleMethods {
               methods("SignOn", "DescribeProvider"),
               methods("Key", "ListKeys DescribeCa"),
               methods("Mirror", "ListMirrors"),
+              methods("Partner", "LocateNamespaces"),
               methods("SyncJob", "ListSyncJobs"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
@@ -48,6 +49,7 @@ final class RoleMethods {
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
               methods("Mirror", "AcquireMirror ReportMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots"),
+              methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),
               methods("Feed", "Watch"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());

@@ -19,10 +19,7 @@ final class LinkText {
 
   static String peer(MirrorLink link) {
     MirrorConfig.Peer peer = link.peer();
-    return "/"
-        + peer.namespace()
-        + " at "
-        + (peer.address().isEmpty() ? peer.clusterId() : peer.address());
+    return "/" + peer.namespace() + " at " + peer.siteName();
   }
 
   static String schedule(MirrorConfig.Settings settings) {

@@ -69,6 +69,7 @@ final class MirrorCreate extends Subcommand {
 
   @Mixin private LinkOptions options = new LinkOptions();
 
+  @Mixin private SiteNameOption siteName = new SiteNameOption();
   @Mixin private LinkRoot root = new LinkRoot();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -102,6 +103,7 @@ final class MirrorCreate extends Subcommand {
         context(),
         List.of(),
         admin -> {
+          siteName.apply(admin.cluster(), terminal());
           if (pull || twoWay) {
             Namespaces.createIfMissing(admin.cluster(), request.namespace(), terminal());
           }

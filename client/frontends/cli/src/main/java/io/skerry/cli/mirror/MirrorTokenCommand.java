@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,6 +27,8 @@ final class MirrorTokenCommand extends Subcommand {
   @Option(names = "--ttl", paramLabel = "DURATION", description = "Token lifetime (default: 1h).")
   private Optional<String> ttl = Optional.empty();
 
+  @Mixin private SiteNameOption siteName = new SiteNameOption();
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
@@ -43,6 +46,7 @@ final class MirrorTokenCommand extends Subcommand {
     return AdminRunner.run(
         context(),
         cluster -> {
+          siteName.apply(cluster, terminal());
           Namespaces.createIfMissing(cluster, namespace, terminal());
           String token = cluster.mirrors().createToken(namespace, lifetime);
           if (json) {

@@ -47,6 +47,9 @@ public interface ClusterAdmin {
   /// Returns the operations on mirror links.
   Mirrors mirrors();
 
+  /// Returns what this cluster and its mirror partners know about each other.
+  Partners partners();
+
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
   /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
   /// first 100,000 may then be repeated.

@@ -17,6 +17,7 @@ import io.skerry.client.admin.NamespaceContents;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.admin.Partners;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.admin.SignOn;
 import io.skerry.client.admin.Stores;
@@ -123,6 +124,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Mirrors mirrors() {
     return new MirrorCalls(calls, this);
+  }
+
+  @Override
+  public Partners partners() {
+    return new PartnerCalls(calls);
   }
 
   @Override
