@@ -82,6 +82,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case MIRROR_PARTNER, HANDOVERS, SITE_NAME -> Optional.of(row);
       // Tokens may have been used or revoked after the backup.
       case TOKEN -> Optional.empty();
+      case REVOCATION_HISTORY, IMPORTED_PROVIDER_ACCOUNT -> Optional.of(row);
       case CREDENTIAL -> Optional.of(row).filter(RestoredRows::isLongLived);
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();

@@ -4,13 +4,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.stored.GroupMappingRow;
 import io.skerry.proto.stored.IdentityProviderRow;
+import io.skerry.proto.stored.ImportedProviderAccountRow;
 import io.skerry.proto.stored.ProviderAccountRow;
 import io.skerry.proto.types.ProviderSettings;
 import java.time.Duration;
+import java.util.Set;
 
 /// Converts the rows of the identity provider and its accounts to and from protobuf.
 final class ProviderRows {
@@ -76,6 +79,24 @@ final class ProviderRows {
         .addAllClaimValues(r.lease().claimValues())
         .setRefreshToken(r.lease().refreshToken())
         .build();
+  }
+
+  static MessageLite message(ImportedProviderAccount r) {
+    return ImportedProviderAccountRow.newBuilder()
+        .setUser(r.user())
+        .setIssuer(r.person().issuer())
+        .setSubject(r.person().subject())
+        .setStanding(r.standing().number())
+        .addAllNamespaces(r.namespaces())
+        .build();
+  }
+
+  static Row imported(ImportedProviderAccountRow r) {
+    return new ImportedProviderAccount(
+        r.getUser(),
+        new ProviderAccount.Person(r.getIssuer(), r.getSubject()),
+        ProviderAccount.Standing.ofNumber(r.getStanding()),
+        Set.copyOf(r.getNamespacesList()));
   }
 
   static Row account(ProviderAccountRow r) {

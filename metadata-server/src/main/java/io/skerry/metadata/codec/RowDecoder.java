@@ -68,6 +68,7 @@ import io.skerry.proto.stored.GarbageRow;
 import io.skerry.proto.stored.HandoversRow;
 import io.skerry.proto.stored.HistoryEntryRow;
 import io.skerry.proto.stored.IdentityProviderRow;
+import io.skerry.proto.stored.ImportedProviderAccountRow;
 import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.stored.InodeRow;
@@ -102,6 +103,7 @@ import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.stored.RetiredKeyRow;
+import io.skerry.proto.stored.RevocationHistoryRow;
 import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
@@ -199,6 +201,9 @@ final class RowDecoder {
       case MIRROR_PARTNER -> PartnerRows.partner(MirrorPartnerRow.parseFrom(body));
       case HANDOVERS -> PartnerRows.handovers(HandoversRow.parseFrom(body));
       case SITE_NAME -> new SiteName(SiteNameRow.parseFrom(body).getName());
+      case REVOCATION_HISTORY -> TokenRows.history(RevocationHistoryRow.parseFrom(body));
+      case IMPORTED_PROVIDER_ACCOUNT ->
+          ProviderRows.imported(ImportedProviderAccountRow.parseFrom(body));
       case IDENTITY_PROVIDER -> ProviderRows.provider(IdentityProviderRow.parseFrom(body));
       case PROVIDER_ACCOUNT -> ProviderRows.account(ProviderAccountRow.parseFrom(body));
       case ACTIVITY -> ActivityRows.activity(ActivityRow.parseFrom(body));

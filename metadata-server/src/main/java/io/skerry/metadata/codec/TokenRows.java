@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.stored.CredentialRow;
+import io.skerry.proto.stored.CredentialSourceRow;
 import io.skerry.proto.stored.CredentialTermsRow;
 import io.skerry.proto.stored.IssuedCredentialRow;
+import io.skerry.proto.stored.RevocationHistoryRow;
 import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.types.CredentialKind;
@@ -20,7 +24,10 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.WorkloadClaims;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Converts the rows of join tokens and credentials to and from protobuf.
 final class TokenRows {
@@ -53,6 +60,17 @@ final class TokenRows {
         .setDirectory(r.scope().directory())
         .setPath(r.scope().path())
         .setCreatedBy(r.createdBy())
+        .setHome(r.origin().home())
+        .setLimited(r.origin().limited())
+        .addAllSources(
+            r.origin().sources().entrySet().stream()
+                .map(
+                    it ->
+                        CredentialSourceRow.newBuilder()
+                            .setNamespace(it.getKey())
+                            .setPartner(it.getValue())
+                            .build())
+                .toList())
         .build();
   }
 
@@ -65,6 +83,7 @@ final class TokenRows {
                   .setKeyVersion(token.macVersion());
           case Credential.Device device ->
               CredentialRow.newBuilder()
+                  .setSecret(ByteString.fromHex(device.keyHash()))
                   .setEndpoint(device.endpoint())
                   .setConsoleUrl(device.consoleUrl())
                   .setRegisteredAtMillis(device.registeredAtMillis());
@@ -114,7 +133,10 @@ final class TokenRows {
   static CredentialTerms terms(CredentialTermsRow r) {
     TokenScope scope =
         new TokenScope(r.getReadOnly(), r.getNamespace(), r.getDirectory(), r.getPath());
-    return new CredentialTerms(r.getNote(), scope, r.getCreatedBy());
+    Map<Integer, String> sources = new TreeMap<>();
+    r.getSourcesList().forEach(it -> sources.put(it.getNamespace(), it.getPartner()));
+    var origin = new CredentialOrigin(r.getHome(), r.getLimited(), sources);
+    return new CredentialTerms(r.getNote(), scope, r.getCreatedBy(), origin);
   }
 
   static Row credential(CredentialRow r, Role role) {
@@ -124,7 +146,11 @@ final class TokenRows {
           case TOKEN ->
               new Credential.AccessToken(HexFormat.of().formatHex(secret), r.getKeyVersion());
           case DEVICE ->
-              new Credential.Device(r.getEndpoint(), r.getConsoleUrl(), r.getRegisteredAtMillis());
+              new Credential.Device(
+                  r.getEndpoint(),
+                  r.getConsoleUrl(),
+                  r.getRegisteredAtMillis(),
+                  HexFormat.of().formatHex(secret));
           case LINK -> link(r);
           case SESSION -> new Credential.Session(HexFormat.of().formatHex(secret));
           case WORKLOAD ->
@@ -167,6 +193,20 @@ final class TokenRows {
         hex.formatHex(r.getSecret().toByteArray()),
         Optional.of(r.getFileName()).filter(it -> !it.isEmpty()).map(Name::new),
         Optional.of(password).filter(it -> !it.hash().isEmpty()));
+  }
+
+  static MessageLite message(RevocationHistory r) {
+    var row = RevocationHistoryRow.newBuilder().setUser(r.user());
+    r.entries().forEach(it -> row.addIds(it.id()).addExpiresAtMillis(it.expiresAtMillis()));
+    return row.build();
+  }
+
+  static Row history(RevocationHistoryRow r) {
+    return new RevocationHistory(
+        r.getUser(),
+        IntStream.range(0, r.getIdsCount())
+            .mapToObj(i -> new RevocationHistory.Entry(r.getIds(i), r.getExpiresAtMillis(i)))
+            .toList());
   }
 
   static Row revoked(RevokedCredentialRow r) {

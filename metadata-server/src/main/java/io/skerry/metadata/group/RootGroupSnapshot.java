@@ -256,6 +256,14 @@ public final class RootGroupSnapshot {
     return Optional.ofNullable(credentials.get(id)).filter(row -> row.kind() == kind);
   }
 
+  /// Returns the other users who may be known as `name` at a mirror partner. A colliding name gets
+  /// a suffix, as in `NAME.SITE`.
+  public List<String> namesAtOtherSites(String name) {
+    return users.keySet().stream()
+        .filter(it -> it.startsWith(name + '.') || name.startsWith(it + '.'))
+        .toList();
+  }
+
   /// Returns the workload bindings of a user.
   public List<Credential> workloads(String user) {
     return List.copyOf(workloadsByUser.getOrDefault(user, List.of()));

@@ -321,7 +321,8 @@ public final class BackgroundTasks {
             FormatLevel.supported(),
             material.dataGroups(),
             material.secrets(),
-            material.admin()));
+            material.admin(),
+            material.adminKeyHash()));
     LOG.atInfo().addKeyValue("cluster", material.cluster()).log("cluster bootstrapped");
   }
 }

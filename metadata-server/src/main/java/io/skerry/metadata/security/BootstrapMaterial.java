@@ -17,8 +17,14 @@ import java.util.zip.CRC32C;
 ///
 /// @param secrets the CA and the first MAC secret
 /// @param admin name of the first administrator
+/// @param adminKeyHash SHA-256 of that administrator's public key, in hex
 public record BootstrapMaterial(
-    String cluster, long incarnation, int dataGroups, List<Secret> secrets, String admin) {
+    String cluster,
+    long incarnation,
+    int dataGroups,
+    List<Secret> secrets,
+    String admin,
+    String adminKeyHash) {
   private static final int MAGIC = 0x534b4231; // "SKB1"
   private static final int MAX_SECRETS = 64;
   private static final int MAX_BYTES = 64 * 1024;
@@ -43,6 +49,7 @@ public record BootstrapMaterial(
         out.write(secret.wrapped());
       }
       out.writeUTF(admin);
+      out.writeUTF(adminKeyHash);
       out.writeInt(checksum(bytes.toByteArray(), out.size()));
     } catch (IOException e) {
       throw new IllegalStateException("writing to memory failed", e);
@@ -67,7 +74,7 @@ public record BootstrapMaterial(
       }
       BootstrapMaterial material =
           new BootstrapMaterial(
-              in.readUTF(), in.readLong(), in.readInt(), secrets(in), in.readUTF());
+              in.readUTF(), in.readLong(), in.readInt(), secrets(in), in.readUTF(), in.readUTF());
       int length = bytes.length - in.available();
       if (in.readInt() != checksum(bytes, length) || in.available() != 0) {
         throw new IOException("checksum mismatch");

@@ -61,16 +61,24 @@ final class ClusterInit {
               ? KeyStore.open(spec.masterKey()).newest()
               : masterKey(spec.masterKey());
       CertificateAuthority ca = CertificateAuthority.create(cluster, clock.instant());
-      BootstrapMaterial material = material(spec, cluster, incarnation, master, ca);
+      PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
+      String id = Credential.initialDeviceId(incarnation);
+      var device = new PresentedCredential(CredentialKind.DEVICE, id, TokenScope.FULL);
+      String adminKeyHash =
+          dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of(), Optional.of(device));
+      BootstrapMaterial material =
+          new BootstrapMaterial(
+              cluster,
+              incarnation,
+              spec.dataGroups(),
+              secrets(master, ca),
+              spec.admin().name(),
+              adminKeyHash);
       for (int i = 0; i < configs.size(); i++) {
         InitSpec.Server server = spec.metadata().get(i);
         SecretFiles.create(server.directory().resolve(BOOTSTRAP), material.encoded());
         dirs.writeServer(server, configs.get(i), ca);
       }
-      PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
-      String id = Credential.initialDeviceId(incarnation);
-      var device = new PresentedCredential(CredentialKind.DEVICE, id, TokenScope.FULL);
-      dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of(), Optional.of(device));
       return new Result(cluster, incarnation);
     } catch (KeyServiceException e) {
       throw new StartRefusedException(
@@ -103,17 +111,11 @@ final class ClusterInit {
     return "skerry-%08x".formatted(random.nextInt());
   }
 
-  private BootstrapMaterial material(
-      InitSpec spec, String cluster, long incarnation, MasterKey master, CertificateAuthority ca)
+  private List<Secret> secrets(MasterKey master, CertificateAuthority ca)
       throws GeneralSecurityException {
-    return new BootstrapMaterial(
-        cluster,
-        incarnation,
-        spec.dataGroups(),
-        List.of(
-            new Secret(Kind.CA_KEY, 1, master.wrap(ca.encodedKey())),
-            new Secret(Kind.CA_CERTIFICATE, 1, ca.certificate().getEncoded()),
-            new Secret(Kind.MAC, 1, master.wrap(KeyWrap.newKey(random)))),
-        spec.admin().name());
+    return List.of(
+        new Secret(Kind.CA_KEY, 1, master.wrap(ca.encodedKey())),
+        new Secret(Kind.CA_CERTIFICATE, 1, ca.certificate().getEncoded()),
+        new Secret(Kind.MAC, 1, master.wrap(KeyWrap.newKey(random))));
   }
 }

@@ -21,11 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,11 +147,12 @@ final class ServerDirectories {
 
   void writeIdentity(Path dir, PeerIdentity identity, CertificateAuthority ca, List<String> hosts)
       throws IOException, GeneralSecurityException {
-    writeIdentity(dir, identity, ca, hosts, Optional.empty());
+    var _ = writeIdentity(dir, identity, ca, hosts, Optional.empty());
   }
 
   /// @param device present if the cluster has or will have a row for it
-  void writeIdentity(
+  /// @return the SHA-256 of the public key, in hex
+  String writeIdentity(
       Path dir,
       PeerIdentity identity,
       CertificateAuthority ca,
@@ -163,6 +166,8 @@ final class ServerDirectories {
         dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
     Files.writeString(dir.resolve("certificate.pem"), ca.chain(certificate));
     Files.writeString(dir.resolve("authority.pem"), ca.trust().pem());
+    return HexFormat.of()
+        .formatHex(MessageDigest.getInstance("SHA-256").digest(pair.getPublic().getEncoded()));
   }
 
   private static byte[] ascii(String text) {

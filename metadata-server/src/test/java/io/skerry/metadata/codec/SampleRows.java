@@ -4,12 +4,15 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.account.ProviderAccount;
+import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -135,6 +138,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// Sample rows of every type, with boundary values.
 public final class SampleRows {
@@ -566,6 +570,21 @@ public final class SampleRows {
               ProviderAccount.Standing.NOT_ADMITTED,
               List.of(1001),
               new ProviderAccount.Lease(7, List.of("eng"), "dG9rZW4=")),
+          new ImportedProviderAccount(
+              "dave",
+              new ProviderAccount.Person("https://id.example", "56"),
+              ProviderAccount.Standing.BLOCKED,
+              Set.of(3, 4)),
+          new RevocationHistory("dave", List.of(new RevocationHistory.Entry("00ff", 9))),
+          new Credential(
+              "2123456789abcdef",
+              Role.USER,
+              "dave",
+              1,
+              Credential.NEVER,
+              new CredentialTerms(
+                  "", TokenScope.FULL, "", new CredentialOrigin("a", true, Map.of(3, "b"))),
+              Credential.Device.of("0c0d")),
           new Token(
               new byte[32],
               Role.WORKER,
@@ -598,7 +617,7 @@ public final class SampleRows {
               1,
               Credential.NEVER,
               CredentialTerms.NONE,
-              new Credential.Device("https://s3.example", "", 5)),
+              new Credential.Device("https://s3.example", "", 5, "0a0b")),
           new Credential(
               "11ff11ff11ff11ff",
               Role.USER,

@@ -149,7 +149,7 @@ final class SingleReplicaTest {
               0,
               0,
               "");
-      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
       var before = rows.readLinearizable();
       commit(root, new ReportSyncJob(1, "admin", status));
       commit(root, new RecordActivity(List.of(Activity.ofUser("admin", 2))));
@@ -173,7 +173,7 @@ final class SingleReplicaTest {
       groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
       GroupReplica data = groups.data().getFirst();
       AntiEntropy antiEntropy = antiEntropyGroups.group(1).orElseThrow();
-      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
       assertFalse(antiEntropy.isBehind());
       pause(root, Duration.ofHours(1));
       commit(data, mapWithBackfillingMember());

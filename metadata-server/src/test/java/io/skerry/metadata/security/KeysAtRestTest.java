@@ -119,7 +119,7 @@ final class KeysAtRestTest {
   void bootstrapFileRoundTripsAndDetectsCorruption() throws IOException {
     BootstrapMaterial material =
         new BootstrapMaterial(
-            "c1", 42, 2, List.of(new Secret(Secret.Kind.MAC, 1, new byte[40])), "admin");
+            "c1", 42, 2, List.of(new Secret(Secret.Kind.MAC, 1, new byte[40])), "admin", "");
     Path file = directory.resolve("bootstrap.bin");
     Files.write(file, material.encoded());
     assertEquals(material, BootstrapMaterial.read(file));

@@ -19,13 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /// Initializes the root group of a new cluster. Idempotent.
+///
+/// @param adminKeyHash see [Credential.Device]
 public record Bootstrap(
     String cluster,
     long incarnation,
     int formatLevel,
     int dataGroups,
     List<Secret> secrets,
-    String admin)
+    String admin,
+    String adminKeyHash)
     implements Command {
   /// IDs up to this one are reserved for system accounts, as on Unix.
   private static final long LAST_SYSTEM_ID = 999;
@@ -63,6 +66,6 @@ public record Bootstrap(
         createdAtSeconds * 1_000,
         Credential.NEVER,
         CredentialTerms.NONE.withDefaultNote("created with the cluster"),
-        Credential.Device.UNREGISTERED);
+        Credential.Device.of(adminKeyHash));
   }
 }

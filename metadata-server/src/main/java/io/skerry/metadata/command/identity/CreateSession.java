@@ -43,7 +43,11 @@ public record CreateSession(byte[] tokenHash, String hash, long nowMillis, Strin
             .get(Credential.key(CredentialKind.DEVICE, Role.USER, token.name(), creator))
             .isPresent();
     CredentialTerms terms =
-        new CredentialTerms(token.terms().note(), token.terms().scope(), own ? creator : "")
+        new CredentialTerms(
+                token.terms().note(),
+                token.terms().scope(),
+                own ? creator : "",
+                token.terms().origin())
             .withDefaultNote(CredentialRules.isValidNote(note) ? note : "");
     state.put(token.usedBy(new Token.Use(applicant, nowMillis)));
     BrowserSessions.store(

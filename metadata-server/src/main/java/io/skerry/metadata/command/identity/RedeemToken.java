@@ -10,6 +10,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,7 +63,7 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis, String 
         nowMillis,
         Credential.NEVER,
         token.terms().withDefaultNote(CredentialRules.isValidNote(hostName) ? hostName : ""),
-        Credential.Device.UNREGISTERED);
+        Credential.Device.of(HexFormat.of().formatHex(applicant)));
   }
 
   static void deleteExpired(Overlay state, Token redeemed, long nowMillis) {

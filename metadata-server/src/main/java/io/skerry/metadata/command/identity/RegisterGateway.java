@@ -31,8 +31,9 @@ public record RegisterGateway(
     state.put(
         gateway.withDetail(
             console
-                ? new Credential.Device(old.endpoint(), endpoint.replaceFirst("/+$", ""), nowMillis)
-                : new Credential.Device(endpoint, old.consoleUrl(), nowMillis)));
+                ? new Credential.Device(
+                    old.endpoint(), endpoint.replaceFirst("/+$", ""), nowMillis, old.keyHash())
+                : new Credential.Device(endpoint, old.consoleUrl(), nowMillis, old.keyHash())));
     return Outcome.done();
   }
 }

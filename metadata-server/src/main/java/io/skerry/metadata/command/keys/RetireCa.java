@@ -51,7 +51,10 @@ public record RetireCa(Secret certificate, long nowMillis) implements ClientComm
       }
     }
     for (Credential row : state.scanAll(Credential.of(CredentialKind.TOKEN))) {
-      if (row.detail() instanceof Credential.AccessToken token && recorded.contains(token.hash())) {
+      // An imported token pins the CA of its own cluster.
+      if (row.origin().isImported()
+          || (row.detail() instanceof Credential.AccessToken token
+              && recorded.contains(token.hash()))) {
         continue;
       }
       if (row.isValidAt(nowMillis)) {

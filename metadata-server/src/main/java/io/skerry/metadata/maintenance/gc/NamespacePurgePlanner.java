@@ -66,7 +66,13 @@ public final class NamespacePurgePlanner {
       case SITE_NAME -> false;
       case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, ACTIVITY, USER_GROUP -> false;
       case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_CREDENTIAL -> false;
-      case DELETED_NAMESPACE, DELETED_ACCOUNT, IDENTITY_PROVIDER, PROVIDER_ACCOUNT -> false;
+      case DELETED_NAMESPACE,
+          DELETED_ACCOUNT,
+          IDENTITY_PROVIDER,
+          PROVIDER_ACCOUNT,
+          REVOCATION_HISTORY,
+          IMPORTED_PROVIDER_ACCOUNT ->
+          false;
     };
   }
 

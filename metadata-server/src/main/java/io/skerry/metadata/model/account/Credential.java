@@ -49,10 +49,14 @@ public record Credential(
   ///
   /// @param endpoint the S3 URL that a gateway registered; otherwise empty
   /// @param consoleUrl likewise for a shared console
-  public record Device(String endpoint, String consoleUrl, long registeredAtMillis)
+  /// @param keyHash SHA-256 of the public key, in hex, by which a mirror partner recognizes it
+  public record Device(String endpoint, String consoleUrl, long registeredAtMillis, String keyHash)
       implements Detail {
     public static final Duration CERTIFICATE_TTL = Duration.ofDays(90);
-    public static final Device UNREGISTERED = new Device("", "", 0);
+
+    public static Device of(String keyHash) {
+      return new Device("", "", 0, keyHash);
+    }
   }
 
   /// A signed-in browser (ADR 0051).
@@ -136,6 +140,15 @@ public record Credential(
 
   public Credential expiringAt(long millis) {
     return new Credential(id, role, name, createdAtMillis, millis, terms, detail);
+  }
+
+  public CredentialOrigin origin() {
+    return terms.origin();
+  }
+
+  public Credential withOrigin(CredentialOrigin origin) {
+    var changed = new CredentialTerms(terms.note(), terms.scope(), terms.createdBy(), origin);
+    return new Credential(id, role, name, createdAtMillis, expiresAtMillis, changed, detail);
   }
 
   public Credential withRole(Role changed) {

@@ -7,12 +7,18 @@ import io.skerry.proto.types.TokenScope;
 /// @param note a description for listings
 /// @param scope the subset of the user's permissions that the credential grants
 /// @param createdBy ID of the creator's device; empty if it had none
-public record CredentialTerms(String note, TokenScope scope, String createdBy) {
+public record CredentialTerms(
+    String note, TokenScope scope, String createdBy, CredentialOrigin origin) {
   /// No description, restriction or creator.
   public static final CredentialTerms NONE = new CredentialTerms("", TokenScope.FULL, "");
 
+  /// Creates the terms of a local credential.
+  public CredentialTerms(String note, TokenScope scope, String createdBy) {
+    this(note, scope, createdBy, CredentialOrigin.LOCAL);
+  }
+
   /// Returns these terms, with a description if they have none.
   public CredentialTerms withDefaultNote(String text) {
-    return note.isEmpty() ? new CredentialTerms(text, scope, createdBy) : this;
+    return note.isEmpty() ? new CredentialTerms(text, scope, createdBy, origin) : this;
   }
 }

@@ -105,7 +105,7 @@ final class NamespaceAdministration {
             .orElseGet(
                 () ->
                     rows.namespaces().stream()
-                        .filter(it -> RequestResolver.isInScope(it.name()))
+                        .filter(it -> resolver.isInScope(it.name()))
                         .toList());
     Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
     for (Namespace row : visible) {
@@ -192,6 +192,7 @@ final class NamespaceAdministration {
         RequestResolver.identity().role() == Role.USER
             ? resolver.caller()
             : resolver.requireAdmin();
+    resolver.requireCarried(request.getNamespace());
     NamespaceRole role = role(request.getGrant().getRole());
     ClientCommand command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);

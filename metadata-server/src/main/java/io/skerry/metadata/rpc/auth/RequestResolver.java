@@ -5,6 +5,8 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialOrigin;
+import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
@@ -33,6 +35,7 @@ import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -175,8 +178,58 @@ public final class RequestResolver {
   }
 
   /// Returns whether the caller's credential, if any, covers a namespace.
-  public static boolean isInScope(String namespace) {
-    return TokenScopeCheck.covers(namespace);
+  public boolean isInScope(String namespace) {
+    return TokenScopeCheck.covers(namespace) && isCarried(namespace);
+  }
+
+  /// Returns the IDs of the only namespaces that the caller may access because its credential came
+  /// through mirror links; empty if there is no such limit. The credential's row is more current
+  /// than the certificate, but the rows of access tokens are not in memory.
+  public Optional<Set<Integer>> carriedNamespaces() {
+    PresentedCredential own =
+        Optional.ofNullable(PeerCertificate.CURRENT.get())
+            .flatMap(PeerCertificate::credential)
+            .orElse(null);
+    if (own == null || own.namespaces().isEmpty()) {
+      return Optional.empty();
+    }
+    return own.kind() == CredentialKind.TOKEN
+        ? own.namespaces()
+        : find(rows -> rows.credential(own.kind(), own.id()))
+            .map(row -> row.origin().namespaces())
+            .orElse(Optional.of(Set.of()));
+  }
+
+  private boolean isCarried(String namespace) {
+    return carriedNamespaces()
+        .map(
+            ids ->
+                find(rows -> rows.namespace(namespace))
+                    .filter(it -> ids.contains(it.id()))
+                    .isPresent())
+        .orElse(true);
+  }
+
+  /// Rejects a credential from a mirror partner unless a link of this namespace carried it.
+  public void requireCarried(String namespace) {
+    if (!isCarried(namespace)) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED,
+          "this %s comes from another site and works here only in mirrored namespaces, not in /%s"
+              .formatted(credential().orElseThrow().kind().noun(), namespace));
+    }
+  }
+
+  /// Returns the terms of a credential or join token that the caller creates.
+  public CredentialTerms terms(String note, TokenScope scope) {
+    if (!scope.namespace().isEmpty()) {
+      requireCarried(scope.namespace());
+    }
+    return new CredentialTerms(
+        note,
+        scope,
+        creatorId(),
+        carriedNamespaces().map(CredentialOrigin::inherited).orElse(CredentialOrigin.LOCAL));
   }
 
   /// Returns the only namespace that the caller may access, if it is a mirror identity.
@@ -231,7 +284,7 @@ public final class RequestResolver {
 
   /// Returns the ID of the device whose revocation ends what the caller creates: its own, or the
   /// one that signed in its browser. Empty if there is none.
-  public String creatorId() {
+  private String creatorId() {
     return credential()
         .flatMap(it -> snapshot().credential(CredentialKind.SESSION, it.id()))
         .map(session -> session.terms().createdBy())
@@ -292,6 +345,7 @@ public final class RequestResolver {
     Namespace namespace =
         find(rows -> rows.namespace(name))
             .orElseThrow(() -> RpcException.notFound("unknown namespace \"" + name + "\""));
+    requireCarried(name);
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     requireFreshSnapshot();

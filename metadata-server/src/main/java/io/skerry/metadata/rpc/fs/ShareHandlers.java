@@ -149,7 +149,7 @@ public final class ShareHandlers implements BindableService {
     }
     ListSharesReply.Builder reply = ListSharesReply.newBuilder();
     for (Namespace namespace : namespaces) {
-      if (!namespace.roles().shares().isEmpty() && RequestResolver.isInScope(namespace.name())) {
+      if (!namespace.roles().shares().isEmpty() && resolver.isInScope(namespace.name())) {
         Caller caller = resolver.caller().in(namespace);
         var query = new ListShares(caller, namespace);
         for (ListShares.Entry entry :

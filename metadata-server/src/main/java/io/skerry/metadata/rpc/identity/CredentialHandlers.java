@@ -40,6 +40,7 @@ import io.skerry.proto.rpc.RevokeCredentialReply;
 import io.skerry.proto.rpc.RevokeCredentialRequest;
 import io.skerry.proto.rpc.WireCredentialKind;
 import io.skerry.proto.rpc.WorkloadInfo;
+import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
@@ -58,6 +59,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// gRPC handlers for access tokens, devices and S3 keys (ADR 0049). Only a device or a browser
@@ -148,7 +150,9 @@ public final class CredentialHandlers implements BindableService {
 
   private CreateCredentialReply createS3Key(
       GroupReplica root, Caller caller, String user, CreateCredentialRequest request) {
-    var _ = buckets.createIfMissing(root);
+    if (resolver.carriedNamespaces().isEmpty()) {
+      var _ = buckets.createIfMissing(root);
+    }
     RootGroupSnapshot rows = resolver.snapshot();
     Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), Duration.ZERO);
     var detail = new Credential.S3Key(keys.newS3Secret(rows.macSecrets(), rows.masterVersion()));
@@ -216,6 +220,7 @@ public final class CredentialHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED, "a limited credential cannot create the first bucket");
     }
+    resolver.requireCarried(BucketNamespace.NAME);
     if (!buckets.createIfMissing(root)) {
       throw RpcException.retry("no storage node has joined yet");
     }
@@ -230,8 +235,7 @@ public final class CredentialHandlers implements BindableService {
       Credential.Detail detail) {
     long now = mutations.nowMillis();
     CredentialTerms terms =
-        new CredentialTerms(
-            request.getNote(), ScopeMessages.scope(request.getScope()), resolver.creatorId());
+        resolver.terms(request.getNote(), ScopeMessages.scope(request.getScope()));
     long expires = ttl.isZero() ? Credential.NEVER : now + ttl.toMillis();
     return new Credential(id, Role.USER, user, now, expires, terms, detail);
   }
@@ -254,9 +258,10 @@ public final class CredentialHandlers implements BindableService {
         request.getAllUsers() ? Credential.of(kind) : Credential.of(kind, user(request.getUser()));
     RowRange<Credential> rest = request.hasAfter() ? after(all, kind, request.getAfter()) : all;
     long now = mutations.nowMillis();
+    Optional<Set<Integer>> carried = resolver.carriedNamespaces();
     List<Credential> found =
         calls.scan(root, view -> view.scanAll(rest)).stream()
-            .filter(row -> row.isValidAt(now) && isVisible(row))
+            .filter(row -> row.isValidAt(now) && isVisible(row, carried))
             .toList();
     return ListCredentialsReply.newBuilder()
         .addAllCredentials(listed(root, found.stream().limit(PAGE_SIZE).toList()))
@@ -299,13 +304,15 @@ public final class CredentialHandlers implements BindableService {
     if (isShortLived() && !isCurrent(id)) {
       throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token can revoke only itself");
     }
+    boolean ownLink = kind == CredentialKind.LINK && isLinkIntoOwnNamespace(caller, id);
     RowRange<Credential> range =
-        caller.isAdministrator() || isLinkIntoOwnNamespace(caller, id)
+        caller.isAdministrator() || ownLink
             ? Credential.of(kind)
             : Credential.of(kind, RequestResolver.identity().name());
+    Optional<Set<Integer>> carried = ownLink ? Optional.empty() : resolver.carriedNamespaces();
     Optional<Credential> target =
         calls.scan(root, view -> view.scanAll(range)).stream()
-            .filter(row -> row.id().equals(id) && isVisible(row))
+            .filter(row -> row.id().equals(id) && isVisible(row, carried))
             .findFirst();
     RevokeCredentialReply reply =
         target.map(it -> report(root, it)).orElse(RevokeCredentialReply.getDefaultInstance());
@@ -331,6 +338,7 @@ public final class CredentialHandlers implements BindableService {
     RootGroupSnapshot rows = resolver.snapshot();
     return rows.credential(CredentialKind.LINK, id)
         .flatMap(link -> rows.namespace(link.terms().scope().namespace()))
+        .filter(namespace -> resolver.isInScope(namespace.name()))
         .filter(namespace -> Permissions.ownsLinksOf(caller, namespace))
         .isPresent();
   }
@@ -349,8 +357,13 @@ public final class CredentialHandlers implements BindableService {
     return reply.build();
   }
 
-  /// A token, a key or a limited device sees only itself and what was created from it.
-  private static boolean isVisible(Credential row) {
+  /// A token, a key or a limited device sees only itself and what was created from it. A credential
+  /// from a mirror partner does not see those of this cluster or of other partners.
+  private static boolean isVisible(Credential row, Optional<Set<Integer>> carried) {
+    if (carried.isPresent()
+        && (!row.origin().limited() || carried.get().stream().noneMatch(row.origin()::covers))) {
+      return false;
+    }
     return RequestResolver.credential()
         .filter(own -> !own.isPersonal() || !own.scope().equals(TokenScope.FULL))
         .map(own -> own.id().equals(row.id()) || own.id().equals(row.terms().createdBy()))

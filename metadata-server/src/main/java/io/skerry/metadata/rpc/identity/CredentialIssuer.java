@@ -44,7 +44,11 @@ final class CredentialIssuer {
 
   /// Returns what a certificate says about a credential.
   static PresentedCredential claim(Credential credential) {
-    return new PresentedCredential(credential.kind(), credential.id(), credential.terms().scope());
+    return new PresentedCredential(
+        credential.kind(),
+        credential.id(),
+        credential.terms().scope(),
+        credential.origin().namespaces());
   }
 
   /// Loads the cluster's CA, including its private key.

@@ -88,6 +88,7 @@ public final class JoinHandlers implements BindableService {
         .unary(JoinServiceGrpc.getJoinMethod(), this::join)
         .unary(JoinServiceGrpc.getExchangeMethod(), this::exchange)
         .unary(JoinServiceGrpc.getExchangeWorkloadMethod(), this::exchangeWorkload)
+        .unary(JoinServiceGrpc.getExchangeDeviceMethod(), this::exchangeDevice)
         .unary(JoinServiceGrpc.getEnrollMethod(), this::enroll)
         .build();
   }
@@ -118,19 +119,29 @@ public final class JoinHandlers implements BindableService {
     }
   }
 
-  /// Exempt from the failure rate limit, so that a job with a thousand tasks and an expired token
-  /// cannot lock out other users.
   private JoinReply exchange(JoinRequest request) {
     GroupReplica root = root(request);
-    String principal = Role.USER.label() + '/' + request.getUser();
+    return audited(
+        "Exchange", () -> exchange.issueCertificate(root, request, verifiedKey(request)));
+  }
+
+  private JoinReply exchangeDevice(JoinRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    var _ = root(request);
+    return audited("ExchangeDevice", () -> exchange.issueForDevice(request, verifiedKey(request)));
+  }
+
+  /// Exchanges are exempt from the failure rate limit, so that a job with a thousand tasks and an
+  /// expired token cannot lock out other users.
+  private JoinReply audited(String method, Supplier<JoinReply> call) {
     try {
-      JoinReply reply = exchange.issueCertificate(root, request, verifiedKey(request));
-      Audit.record(principal, "Exchange", "done");
+      JoinReply reply = call.get();
+      Audit.record(Role.USER.label() + '/' + reply.getName(), method, "done");
       return reply;
     } catch (RpcException e) {
       if (!e.code().retryable() && !auditedExchangeFailures.isExhausted()) {
         auditedExchangeFailures.recordFailure();
-        Audit.record("unknown", "Exchange", "refused: " + e.getMessage());
+        Audit.record("unknown", method, "refused: " + e.getMessage());
       }
       throw e;
     }

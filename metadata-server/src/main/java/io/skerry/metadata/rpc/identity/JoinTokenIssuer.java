@@ -70,8 +70,7 @@ public final class JoinTokenIssuer {
             ? MirrorAccount.of(secret.hash(), request.getName()).name()
             : request.getName();
     CredentialTerms terms =
-        new CredentialTerms(
-            request.getNote(), ScopeMessages.scope(request.getScope()), resolver.creatorId());
+        resolver.terms(request.getNote(), ScopeMessages.scope(request.getScope()));
     CreateToken command =
         new CreateToken(
             caller,

@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateCredential;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
-import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.InspectLink;
 import io.skerry.metadata.query.ListLinks;
@@ -150,7 +149,7 @@ public final class LinkHandlers implements BindableService {
         RequestResolver.identity().name(),
         now,
         now + ttl.toMillis(),
-        new CredentialTerms(request.getNote(), target.scope(), resolver.creatorId()),
+        resolver.terms(request.getNote(), target.scope()),
         new Credential.Link(hash, target.file(), password));
   }
 
@@ -173,7 +172,7 @@ public final class LinkHandlers implements BindableService {
               .filter(it -> it.isValidAt(now) && it.id().compareTo(request.getAfter()) > 0)
               .toList();
       if (!links.isEmpty()
-          && RequestResolver.isInScope(namespace.name())
+          && resolver.isInScope(namespace.name())
           && overlap('/' + namespace.name(), request.getPath())) {
         var query = new ListLinks(user.in(namespace), namespace, links);
         calls

@@ -68,6 +68,8 @@ public final class SyncJobHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
     }
+    resolver.requireCarried(namespaceOf(report.getPath()));
+    requireAccessible(root, user, report.getId());
     mutations.submitWithoutSession(
         root, caller, new ReportSyncJob(mutations.nowMillis(), user, status(report)));
     return ReportSyncJobReply.getDefaultInstance();
@@ -80,7 +82,12 @@ public final class SyncJobHandlers implements BindableService {
         caller().superuser() || RequestResolver.isOperator()
             ? SyncJob.all().after(SyncJob.key(request.getAfterUser(), request.getAfterJobId()))
             : SyncJob.of(user).after(SyncJob.key(user, request.getAfterJobId()));
-    List<SyncJob> page = calls.read(root, view -> view.scan(range, PAGE_SIZE));
+    boolean limited = resolver.carriedNamespaces().isPresent();
+    List<SyncJob> page =
+        calls.read(root, view -> view.scan(range, limited ? Integer.MAX_VALUE : PAGE_SIZE)).stream()
+            .filter(job -> resolver.isInScope(namespaceOf(job.status().path())))
+            .limit(PAGE_SIZE)
+            .toList();
     long now = mutations.nowMillis();
     return ListSyncJobsReply.newBuilder()
         .addAllJobs(page.stream().map(job -> info(job, now)).toList())
@@ -93,10 +100,24 @@ public final class SyncJobHandlers implements BindableService {
     Caller caller = caller();
     String user =
         request.getUser().isEmpty() ? RequestResolver.identity().name() : request.getUser();
+    requireAccessible(root, user, request.getJobId());
     mutations.submit(
         root, caller, request.getId(), new RemoveSyncJob(caller, user, request.getJobId()));
     Audit.record(caller.principal(), "RemoveSyncJob " + user + ' ' + request.getJobId(), "done");
     return RemoveSyncJobReply.getDefaultInstance();
+  }
+
+  /// Keeps a credential from a mirror partner away from the records of other namespaces.
+  private void requireAccessible(GroupReplica root, String user, String id) {
+    if (resolver.carriedNamespaces().isPresent()) {
+      calls
+          .read(root, view -> view.get(SyncJob.key(user, id)))
+          .ifPresent(job -> resolver.requireCarried(namespaceOf(job.status().path())));
+    }
+  }
+
+  private static String namespaceOf(String path) {
+    return path.replaceFirst("(?s)^/*([^/]*).*", "$1");
   }
 
   /// Requires the user's full authority, because records name paths in any namespace.

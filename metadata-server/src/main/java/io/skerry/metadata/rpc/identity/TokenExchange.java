@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.CredentialRules;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.raft.GroupReplica;
@@ -9,6 +10,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.JoinReply;
@@ -19,7 +21,9 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Revocations;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -28,8 +32,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Issues short-lived certificates in exchange for access tokens (ADR 0008). Nothing is written, so
-/// retries are safe, even across a leader change.
+/// Issues short-lived certificates in exchange for access tokens (ADR 0008) and for the keys of
+/// imported devices (ADR 0053). Nothing is written, so retries are safe, even across a leader
+/// change.
 final class TokenExchange {
   /// Long enough for a client to renew the certificate before it expires.
   private static final Duration MIN_TTL = Duration.ofSeconds(10);
@@ -38,12 +43,14 @@ final class TokenExchange {
   /// sooner.
   private static final int CERTIFICATES_PER_TOKEN = 4;
 
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final CredentialIssuer issuer;
   private final AdvertisedServers servers;
 
   TokenExchange(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.issuer = new CredentialIssuer(shared);
@@ -61,6 +68,7 @@ final class TokenExchange {
     Holder holder =
         calls
             .read(root, view -> holder(view, request.getUser(), hash))
+            .or(() -> renamedHolder(root, request.getUser(), hash))
             .filter(found -> found.token().isValidAt(now))
             .orElseThrow(
                 () ->
@@ -71,7 +79,45 @@ final class TokenExchange {
     return issue(holder.token(), holder.user().revokedAtMillis(), key, now);
   }
 
-  /// Issues a certificate with the user role for a valid access token or workload binding.
+  /// A token names its user as the cluster that created it does.
+  private Optional<Holder> renamedHolder(GroupReplica root, String user, String hash) {
+    List<String> names = resolver.snapshot().namesAtOtherSites(user);
+    return calls.readApplied(
+        root,
+        view ->
+            names.stream()
+                .flatMap(name -> holder(view, name, hash).stream())
+                .filter(it -> it.token().origin().isImported())
+                .findFirst());
+  }
+
+  /// A local device is refused, because it would evade the expiry of its own certificate.
+  ///
+  /// @param key a public key whose possession the caller has proved for the request's secret
+  JoinReply issueForDevice(JoinRequest request, PublicKey key) {
+    byte[] context =
+        (servers.cluster() + '/' + request.getDeviceId()).getBytes(StandardCharsets.UTF_8);
+    if (!MessageDigest.isEqual(JoinHandlers.sha256(context), request.getSecret().toByteArray())) {
+      throw new RpcException(
+          ErrorCode.TOKEN_REFUSED, "the proof of possession is for another cluster or device");
+    }
+    long now = mutations.nowMillis();
+    RootGroupSnapshot rows = resolver.linearizableSnapshot();
+    String keyHash = HexFormat.of().formatHex(JoinHandlers.sha256(key.getEncoded()));
+    Credential device =
+        rows.credential(CredentialKind.DEVICE, request.getDeviceId())
+            .filter(it -> it.origin().isImported())
+            .filter(it -> it.detail().equals(Credential.Device.of(keyHash)))
+            .orElseThrow(
+                () ->
+                    new RpcException(
+                        ErrorCode.TOKEN_REFUSED,
+                        "this device was revoked, or no mirror link has carried it to this site;"
+                            + " ask an administrator of this site for a join token"));
+    return issue(device, rows.revokedAtMillis(Role.USER, device.name()), key, now);
+  }
+
+  /// Issues a certificate with the user role for a valid credential.
   ///
   /// @param revokedAtMillis the last revocation of its user
   /// @param now read before the credential

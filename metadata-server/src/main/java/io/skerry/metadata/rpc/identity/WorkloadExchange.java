@@ -27,7 +27,9 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -103,15 +105,15 @@ final class WorkloadExchange {
   private Accepted accept(String method, String user, String token) {
     BlockingPolicy.requireBlockingThread();
     try {
-      String id = verify(user, token).id();
+      Credential verified = verify(user, token);
       // Fetching the issuer's keys may have taken seconds.
       long now = shared.mutations().nowMillis();
       RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
-      Optional<String> suspension = rows.suspension(Role.USER, user, now);
+      Optional<String> suspension = rows.suspension(Role.USER, verified.name(), now);
       if (suspension.isPresent()) {
         throw new RpcException(ErrorCode.TOKEN_REFUSED, suspension.get());
       }
-      return rows.credential(CredentialKind.WORKLOAD, id)
+      return rows.credential(CredentialKind.WORKLOAD, verified.id())
           .filter(it -> it.isValidAt(now))
           .map(it -> new Accepted(it, rows, now))
           .orElseThrow(
@@ -127,7 +129,13 @@ final class WorkloadExchange {
 
   private Credential verify(String user, String token) {
     try {
-      return verifier.verify(shared.resolver().linearizableSnapshot().workloads(user), token);
+      RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
+      List<Credential> bindings = new ArrayList<>(rows.workloads(user));
+      rows.namesAtOtherSites(user).stream()
+          .flatMap(name -> rows.workloads(name).stream())
+          .filter(it -> it.origin().isImported())
+          .forEach(bindings::add);
+      return verifier.verify(bindings, token);
     } catch (ProviderException e) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, e.reason());
     }

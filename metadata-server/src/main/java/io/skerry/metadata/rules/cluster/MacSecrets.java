@@ -42,7 +42,7 @@ public final class MacSecrets {
                     it ->
                         it.detail() instanceof Credential.AccessToken token
                             && token.macVersion() <= previous)
-                .filter(it -> it.isValidAt(nowMillis)))
+                .filter(it -> it.isValidAt(nowMillis) && !it.origin().isImported()))
         .toList();
   }
 }

@@ -62,7 +62,8 @@ class RootDeletionsTest {
             FormatLevel.NEWEST,
             2,
             List.of(new Secret(Secret.Kind.MAC, 1, new byte[40])),
-            "admin"));
+            "admin",
+            ""));
     runOk(new CreateUserGroup(ADMIN, "staff", 0));
     runOk(new CreateUser(ADMIN, "carol", 0, List.of()));
     runOk(new CreateUser(ADMIN, "dave", 0, List.of("staff")));

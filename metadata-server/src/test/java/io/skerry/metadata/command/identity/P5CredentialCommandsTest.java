@@ -58,7 +58,7 @@ class P5CredentialCommandsTest {
   @BeforeEach
   void bootstrap() {
     List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
-    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, secrets, "admin"));
+    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, secrets, "admin", ""));
     runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
     runOk(new CreateUser(ADMIN, "bob", 0, List.of()));
     runOk(

@@ -69,7 +69,7 @@ class RootCommandsTest {
 
   private static Bootstrap bootstrap(String cluster) {
     List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
-    return new Bootstrap(cluster, 7, FormatLevel.NEWEST, 2, secrets, "admin");
+    return new Bootstrap(cluster, 7, FormatLevel.NEWEST, 2, secrets, "admin", "");
   }
 
   private Outcome run(Command command) {

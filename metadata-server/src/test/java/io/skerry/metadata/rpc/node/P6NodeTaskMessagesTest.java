@@ -70,7 +70,8 @@ final class P6NodeTaskMessagesTest {
       groups.openUpTo(1, groupId -> startLeader(groupId, transport, self));
       GroupReplica data = groups.data().getFirst();
       RootGroupCache rows = new RootGroupCache(groups.root(), clock);
-      commit(groups.root(), new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      commit(
+          groups.root(), new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
       commit(data, MetadataFixture.clusterMapImport(1));
       commit(data, P6NodeTaskMessagesTest::addGarbage);
       try (AntiEntropyGroups antiEntropy = new AntiEntropyGroups(groups, rows, clock)) {

@@ -80,7 +80,7 @@ class KeyRotationTest {
   @BeforeEach
   void bootstrap() {
     Secret mac = new Secret(Secret.Kind.MAC, 1, store(FIRST).newest().wrap(filled(9)));
-    runOk(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
+    runOk(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin", ""));
     runOk(
         new CreateNamespace(
             ADMIN,

@@ -237,7 +237,7 @@ class PeerCommandsTest {
 
   @Test
   void upgradeIsFinalizedOnlyIfAllServersSupportIt() {
-    runOk(new Bootstrap("home", 7, FormatLevel.INITIAL, 1, List.of(), "admin"));
+    runOk(new Bootstrap("home", 7, FormatLevel.INITIAL, 1, List.of(), "admin", ""));
     seed(2);
     assertRejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 2)));
     Map<String, Integer> both = Map.of("metadata/m1", 2, "metadata/m2", 2);
@@ -250,7 +250,7 @@ class PeerCommandsTest {
 
   @Test
   void dedicatedGroupsRequireQuorumAndAreLimited() {
-    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 2, List.of(), "admin"));
+    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 2, List.of(), "admin", ""));
     seed(3);
     assertRejected(ErrorCode.NOT_PERMITTED, withDedicatedGroup("lake", "m1"));
     for (int id = 1; id <= MetadataGroups.MAX_DEDICATED; id++) {
@@ -263,7 +263,7 @@ class PeerCommandsTest {
 
   @Test
   void leaderSiteMustHaveKnownVoter() {
-    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
     Peer unreported =
         new Peer("m2", new Node.Location("", ""), "h:9402", "h:9502", Peer.State.SERVING);
     runOk(new SeedPeers(List.of(peer(1), unreported)));
@@ -280,7 +280,7 @@ class PeerCommandsTest {
 
   @Test
   void pinnedVotersAreValidatedAndCannotBeRemoved() {
-    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+    runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
     seed(5);
     runOk(withDedicatedGroup("lake", "m1", "m2", "m3"));
     assertRejected(ErrorCode.INVALID_ARGUMENT, voters("m1", "m2", "m2"));

@@ -11,6 +11,8 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The identity of a certificate holder, encoded as the subject alternative name
 /// `skerry://CLUSTER/ROLE/NAME`. Immutable.
@@ -31,8 +33,21 @@ public record PeerIdentity(String cluster, Role role, String name) {
   }
 
   /// Returns the URI that binds a certificate to a credential: `skerry://CLUSTER/KIND/ID[/SCOPE]`.
+  /// A limit to certain namespaces follows the ID, as in `ID;3;7`.
   public String uri(PresentedCredential credential) {
-    String uri = "skerry://" + cluster + '/' + credential.kind().label() + '/' + credential.id();
+    String uri =
+        "skerry://"
+            + cluster
+            + '/'
+            + credential.kind().label()
+            + '/'
+            + credential.id()
+            + credential
+                .namespaces()
+                .map(
+                    ids ->
+                        ids.stream().map(String::valueOf).collect(Collectors.joining(";", ";", "")))
+                .orElse("");
     List<String> scope = credential.scope().parts();
     return scope.isEmpty() ? uri : uri + '/' + String.join("/", scope);
   }
@@ -50,7 +65,17 @@ public record PeerIdentity(String cluster, Role role, String name) {
           parts.size() < 5 ? Optional.empty() : Labeled.parse(CredentialKind.class, parts.get(3));
       if (kind.isPresent()) {
         TokenScope scope = TokenScope.of(parts.subList(5, parts.size()));
-        return Optional.of(new PresentedCredential(kind.get(), parts.get(4), scope));
+        List<String> fields = List.of(parts.get(4).split(";", -1));
+        Optional<Set<Integer>> namespaces =
+            fields.size() == 1
+                ? Optional.empty()
+                : Optional.of(
+                    fields.stream()
+                        .skip(1)
+                        .filter(it -> it.matches("[0-9]{1,9}"))
+                        .map(Integer::valueOf)
+                        .collect(Collectors.toUnmodifiableSet()));
+        return Optional.of(new PresentedCredential(kind.get(), fields.get(0), scope, namespaces));
       }
     }
     return Optional.empty();

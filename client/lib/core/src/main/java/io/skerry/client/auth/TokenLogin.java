@@ -2,7 +2,9 @@ package io.skerry.client.auth;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.PartnerSite;
 import io.skerry.transport.security.AccessToken;
+import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,13 +41,28 @@ public final class TokenLogin implements Login {
   /// @throws SkerryException INVALID_ARGUMENT if the token is malformed; TOKEN_REFUSED if it is
   ///   expired or revoked; UNAVAILABLE if no server responds
   public static TokenLogin login(String text, Duration timeout) throws SkerryException {
-    AccessToken token;
+    return new TokenLogin(TokenCertificate.of(parse(text), timeout));
+  }
+
+  /// Like [#login(String, Duration)], at a mirror partner of the token's cluster.
+  public static TokenLogin login(String text, PartnerSite partner, Duration timeout)
+      throws SkerryException {
+    AccessToken token = parse(text);
+    JoinToken address = PartnerAddress.of(partner, token.joinToken().secret());
+    return new TokenLogin(TokenCertificate.of(new AccessToken(token.user(), address), timeout));
+  }
+
+  @Override
+  public TokenLogin at(PartnerSite partner, Duration timeout) throws SkerryException {
+    return login(text(), partner, timeout);
+  }
+
+  private static AccessToken parse(String text) throws SkerryException {
     try {
-      token = AccessToken.parse(text);
+      return AccessToken.parse(text);
     } catch (IllegalArgumentException e) {
       throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()), e);
     }
-    return new TokenLogin(TokenCertificate.of(token, timeout));
   }
 
   private void install(TokenCertificate next) {

@@ -5,6 +5,7 @@ import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.PartnerSite;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -63,14 +64,42 @@ public final class WorkloadLogin implements Login {
   ///   token; TOKEN_REFUSED if no binding accepts the token; UNAVAILABLE if no server responds
   public static WorkloadLogin login(String address, Path tokenFile, Duration timeout)
       throws SkerryException {
-    WorkloadAddress parsed;
+    return login(parse(address), tokenFile, timeout);
+  }
+
+  /// Like [#login(String, Path, Duration)], at a mirror partner of the address's cluster.
+  public static WorkloadLogin login(
+      String address, Path tokenFile, PartnerSite partner, Duration timeout)
+      throws SkerryException {
+    return login(address(parse(address).user(), partner), tokenFile, timeout);
+  }
+
+  @Override
+  public WorkloadLogin at(PartnerSite partner, Duration timeout) throws SkerryException {
+    return login(address(user(), partner), tokenFile, timeout);
+  }
+
+  private synchronized String user() {
+    return certificate.address().user();
+  }
+
+  private static WorkloadAddress address(String user, PartnerSite partner) throws SkerryException {
+    JoinToken site = PartnerAddress.of(partner, "");
+    return new WorkloadAddress(user, site.servers(), site.cluster(), site.caFingerprint());
+  }
+
+  private static WorkloadAddress parse(String address) throws SkerryException {
     try {
-      parsed = WorkloadAddress.parse(address);
+      return WorkloadAddress.parse(address);
     } catch (IllegalArgumentException e) {
       throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static WorkloadLogin login(WorkloadAddress address, Path tokenFile, Duration timeout)
+      throws SkerryException {
     String token = read(tokenFile);
-    return new WorkloadLogin(tokenFile, token, exchange(parsed, token, timeout));
+    return new WorkloadLogin(tokenFile, token, exchange(address, token, timeout));
   }
 
   private static String read(Path file) throws SkerryException {

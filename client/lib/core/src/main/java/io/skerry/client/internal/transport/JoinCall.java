@@ -80,15 +80,33 @@ public final class JoinCall {
   /// Creates a call that exchanges the OIDC token of a workload.
   public JoinCall(WorkloadAddress address, String workloadToken, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
-    byte[] hash =
-        MessageDigest.getInstance("SHA-256").digest(workloadToken.getBytes(StandardCharsets.UTF_8));
-    String secret = Base64.getUrlEncoder().encodeToString(hash);
+    String secret = hash(workloadToken);
     this.token =
         new JoinToken(address.cluster(), address.caFingerprint(), address.servers(), secret);
     this.method = JoinServiceGrpc.getExchangeWorkloadMethod();
     this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
     this.key = key;
     this.request = request().setUser(address.user()).setWorkloadToken(workloadToken).build();
+  }
+
+  /// Creates a call that obtains a certificate for a device's own key at a mirror partner.
+  ///
+  /// @param partner the cluster, CA and addresses; its secret is not used
+  public JoinCall(JoinToken partner, String deviceId, KeyPair key, long timeoutMillis)
+      throws GeneralSecurityException {
+    String secret = hash(partner.cluster() + '/' + deviceId);
+    this.token =
+        new JoinToken(partner.cluster(), partner.caFingerprint(), partner.servers(), secret);
+    this.method = JoinServiceGrpc.getExchangeDeviceMethod();
+    this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
+    this.key = key;
+    this.request = request().setDeviceId(deviceId).build();
+  }
+
+  private static String hash(String text) throws GeneralSecurityException {
+    return Base64.getUrlEncoder()
+        .encodeToString(
+            MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private JoinRequest.Builder request() throws GeneralSecurityException {

@@ -1,0 +1,58 @@
+package io.skerry.metadata.model.account;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a mirror partner last reported about a user from its identity provider (ADR 0053). It has
+/// no lease, because a failover would otherwise lock everybody out a day later. Once this cluster's
+/// provider has confirmed the person, a [ProviderAccount] and its lease apply as well.
+///
+/// @param standing `NOT_ADMITTED` also stands for a lease that has expired at the partner
+/// @param namespaces the IDs of those whose links carry the user; a sign-in is limited to them
+public record ImportedProviderAccount(
+    String user,
+    ProviderAccount.Person person,
+    ProviderAccount.Standing standing,
+    Set<Integer> namespaces)
+    implements Row {
+  public ImportedProviderAccount {
+    namespaces = Collections.unmodifiableSortedSet(new TreeSet<>(namespaces));
+  }
+
+  public ImportedProviderAccount with(ProviderAccount.Standing changed) {
+    return new ImportedProviderAccount(user, person, changed, namespaces);
+  }
+
+  /// Returns why the user's credentials do not work at present, if they do not.
+  public Optional<String> suspension() {
+    return standing == ProviderAccount.Standing.ADMITTED
+        ? Optional.empty()
+        : Optional.of(
+            ("the account %1$s is suspended at the site that it comes from; sign in again at the"
+                    + " primary site, or ask its administrator to run: skerry sso link %1$s")
+                .formatted(user));
+  }
+
+  public static RowKey<ImportedProviderAccount> key(String user) {
+    return new KeyBytes()
+        .raw(user.getBytes(StandardCharsets.UTF_8))
+        .key(Table.IMPORTED_PROVIDER_ACCOUNT);
+  }
+
+  public static RowRange<ImportedProviderAccount> all() {
+    return RowRange.all(Table.IMPORTED_PROVIDER_ACCOUNT);
+  }
+
+  @Override
+  public RowKey<ImportedProviderAccount> key() {
+    return key(user);
+  }
+}
