@@ -69,7 +69,7 @@ public final class SyncJobHandlers implements BindableService {
           ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
     }
     resolver.requireCarried(namespaceOf(report.getPath()));
-    requireAccessible(root, user, report.getId());
+    requireAccessible(root, user, report.getJobId());
     mutations.submitWithoutSession(
         root, caller, new ReportSyncJob(mutations.nowMillis(), user, status(report)));
     return ReportSyncJobReply.getDefaultInstance();
