@@ -86,7 +86,7 @@ public final class PartnerHandlers implements BindableService {
     for (GroupReplica replica : resolver.groups().data()) {
       locations.addAll(calls.read(replica, NamespaceLocations::of));
     }
-    locations.removeIf(it -> !RequestResolver.isInScope(it.namespace()));
+    locations.removeIf(it -> !resolver.isInScope(it.namespace()));
     locations.sort(Comparator.comparing(NamespaceLocation::namespace));
     return PartnerMessages.message(new SiteLocations(site(), locations));
   }
