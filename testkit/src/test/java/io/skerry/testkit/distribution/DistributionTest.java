@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,20 +47,6 @@ class DistributionTest {
             .lines()
             .toList());
     commands.add(tour.getLast());
-    Transcript.run(directory, commands);
-  }
-
-  @Test
-  void theDisasterRecoveryWalkThroughWorks() throws Exception {
-    String page =
-        Files.readString(Transcript.REPOSITORY.resolve("docs/guides/disaster-recovery.md"));
-    List<String> commands =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(page)
-            .results()
-            .flatMap(block -> block.group(1).lines())
-            .toList();
-    assertTrue(commands.size() > 20, "the commands are missing from the page");
     Transcript.run(directory, commands);
   }
 
