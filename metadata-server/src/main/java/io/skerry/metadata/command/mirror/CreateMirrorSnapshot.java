@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -36,18 +37,25 @@ public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<Stri
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.requireHeld(state);
     long generation = state.counter(Counter.Kind.GENERATION, link.namespace()) + 1;
-    Outcome.Done outcome = new Outcome.Done(List.of(nowNanos, generation), List.of());
+    long sequence = state.counter(Counter.Kind.FEED, link.namespace());
+    Outcome.Done outcome = new Outcome.Done(List.of(nowNanos, sequence, generation), List.of());
     LinkSnapshots snapshots = new LinkSnapshots(state, link);
-    snapshots.create(result(link, outcome).snapshot(), nowNanos);
+    snapshots.create(name(link, outcome), nowNanos);
     snapshots.retain(link.snapshots().recoveryPoint(), retained);
     return outcome;
   }
 
-  /// Returns the name and time of the snapshot that an outcome describes.
-  public static MirrorRecoveryPoint result(Mirror link, Outcome.Done outcome) {
-    Instant taken = Instant.EPOCH.plusNanos(outcome.ids().getFirst());
-    String time = TIME.format(taken);
+  private static String name(Mirror link, Outcome.Done outcome) {
+    String time = TIME.format(Instant.EPOCH.plusNanos(outcome.ids().getFirst()));
+    return Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast();
+  }
+
+  /// Returns the snapshot that an outcome describes.
+  public static MirrorRecoveryPoint result(Mirror link, Outcome.Done outcome, ClusterIdentity own) {
     return new MirrorRecoveryPoint(
-        Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast(), taken);
+        name(link, outcome),
+        Instant.EPOCH.plusNanos(outcome.ids().getFirst()),
+        new MirrorRecoveryPoint.FeedPosition(
+            own.cluster(), own.incarnation(), outcome.ids().get(1)));
   }
 }

@@ -83,6 +83,6 @@ public record RecordHandover(long nowNanos, UpdateMirror update) implements Clie
     }
     String creator = update.access().caller().principal();
     var _ = RestorePoints.createSnapshot(state, link.namespace(), name, creator, nowNanos);
-    return Optional.of(new MirrorRecoveryPoint(name.toString(), point.get().sourceTime()));
+    return Optional.of(point.get().withSnapshot(name.toString()));
   }
 }

@@ -180,7 +180,8 @@ public final class MirrorHandlers implements BindableService {
             new CreateMirrorSnapshot(
                 mutations.nowNanos(), side.access(), request.getRetainedList()));
     Mirror link = calls.readApplied(side.replica(), side.access()::find);
-    return MirrorMessages.message(CreateMirrorSnapshot.result(link, applied.outcome()));
+    var own = resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping);
+    return MirrorMessages.message(CreateMirrorSnapshot.result(link, applied.outcome(), own));
   }
 
   private MirrorInfo retain(RetainMirrorSnapshotsRequest request) {

@@ -49,6 +49,9 @@ public final class MirrorMessages {
         .setSnapshot(r.snapshot())
         .setSourceNanos(
             TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, r.sourceTime())))
+        .setSourceCluster(r.sourceFeed().cluster())
+        .setSourceIncarnation(r.sourceFeed().incarnation())
+        .setSourceSequence(r.sourceFeed().sequence())
         .build();
   }
 
@@ -96,7 +99,11 @@ public final class MirrorMessages {
 
   /// Decodes a recovery point.
   public static MirrorRecoveryPoint point(RecoveryPointInfo r) {
-    return new MirrorRecoveryPoint(r.getSnapshot(), Instant.EPOCH.plusNanos(r.getSourceNanos()));
+    return new MirrorRecoveryPoint(
+        r.getSnapshot(),
+        Instant.EPOCH.plusNanos(r.getSourceNanos()),
+        new MirrorRecoveryPoint.FeedPosition(
+            r.getSourceCluster(), r.getSourceIncarnation(), r.getSourceSequence()));
   }
 
   /// Decodes a report.

@@ -32,7 +32,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Implements [Mirrors] with requests to the leader of each namespace's metadata group.
@@ -130,12 +129,7 @@ final class MirrorCalls implements Mirrors {
       String namespace, String id, MirrorRecoveryPoint point, Set<String> retained)
       throws SkerryException {
     var request = RetainMirrorSnapshotsRequest.newBuilder().addAllRetained(retained);
-    request
-        .getRecoveryPointBuilder()
-        .setSnapshot(point.snapshot())
-        .setSourceNanos(
-            TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, point.sourceTime())));
-    return retain(namespace, id, request);
+    return retain(namespace, id, request.setRecoveryPoint(MirrorMessages.message(point)));
   }
 
   private MirrorLink retain(
