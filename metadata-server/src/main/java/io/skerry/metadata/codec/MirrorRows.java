@@ -26,6 +26,7 @@ final class MirrorRows {
             .setFenceToken(r.fence().token())
             .addAllSnapshots(r.snapshots().names())
             .setDirty(r.snapshots().dirty())
+            .setService(r.status().service())
             .setReportMillis(r.status().atMillis());
     r.snapshots().recoveryPoint().ifPresent(it -> row.setRecoveryPoint(MirrorMessages.message(it)));
     r.status().report().ifPresent(it -> row.setReport(MirrorMessages.message(it)));
@@ -50,6 +51,7 @@ final class MirrorRows {
             r.getDirty()),
         new Mirror.Status(
             r.hasReport() ? Optional.of(MirrorMessages.report(r.getReport())) : Optional.empty(),
-            r.getReportMillis()));
+            r.getReportMillis(),
+            r.getService()));
   }
 }

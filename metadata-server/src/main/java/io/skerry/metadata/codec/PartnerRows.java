@@ -21,6 +21,7 @@ final class PartnerRows {
         .setSite(PartnerMessages.message(r.site()))
         .setSealingKey(r.sealingKey())
         .setIssuedMillis(r.issuedMillis())
+        .setNamespaces(r.namespaces())
         .setDigest(r.digest())
         .build();
   }
@@ -43,7 +44,8 @@ final class PartnerRows {
         PartnerMessages.site(r.getSite()),
         r.getSealingKey(),
         r.getIssuedMillis(),
-        r.getDigest());
+        r.getDigest(),
+        r.getNamespaces());
   }
 
   static Row handovers(HandoversRow r) {

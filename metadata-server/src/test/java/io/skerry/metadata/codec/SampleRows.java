@@ -379,7 +379,8 @@ public final class SampleRows {
               new PartnerSite("c", "lyon", "ca", List.of("h:1"), "s3", "web"),
               "k",
               5,
-              "d"),
+              "d",
+              3),
           new Handovers(
               7,
               List.of(
@@ -419,7 +420,8 @@ public final class SampleRows {
               new Mirror.Status(
                   Optional.of(
                       new MirrorReport(Duration.ofMillis(1), 2, 3, 4, 5, List.of("p"), "e")),
-                  10)),
+                  10,
+                  "host:/links/data")),
           new Activity("alice", Optional.of(CredentialKind.DEVICE), "0123456789abcdef", 5),
           Activity.ofUser("alice", 6),
           new SyncJob(

@@ -115,6 +115,7 @@ class MirrorCommandTest {
     assertError(1, "mirror failover ID-a --namespace ID-b", "--yes");
     assertError(1, "mirror delete ID-a --namespace ID-b", "--yes");
     text("mirror delete ID-a --namespace ID-b --yes");
+    text("mirror delete ID-a --yes");
     assertError(1, "mirror status ID-a", "no such link");
   }
 

@@ -83,11 +83,10 @@ class MirrorServiceTest extends TwoNamespaces {
     CompletableFuture<List<String>> acknowledged =
         CompletableFuture.supplyAsync(this::writeUntilReadOnly, task -> new Thread(task).start());
 
-    String result = at(second).switchover(false);
+    String result = at(first).switchover();
 
     assertTrue(names(b).containsAll(acknowledged.get(30, TimeUnit.SECONDS)));
-    assertEquals(result, at(second).switchover(false));
-    assertEquals(result, at(first).switchover(true));
+    assertEquals(result, at(first).switchover());
     assertRoles(Role.REPLICA, Role.PRIMARY);
     write(b + "reversed", "two");
     eventually(() -> files.exists(a + "reversed") && report(first).equals(MirrorReport.IN_SYNC));
@@ -139,13 +138,13 @@ class MirrorServiceTest extends TwoNamespaces {
     limitTarget(100);
     edit(b + "file", "after the failover");
     eventually(() -> row(first).role() == Role.FROZEN);
-    assertRefused("as an administrator of /" + second.namespace(), () -> at(first).failback());
-
-    String result = at(second).failback();
+    assertFalse(at(first).failback().complete());
+    assertEquals(Role.FROZEN, row(first).role());
+    String result = at(second).failback().message();
 
     assertTrue(
         result.contains("conflict copies: 4") && result.contains("deleted " + a + "file"), result);
-    at(second).failback();
+    assertTrue(at(second).failback().complete());
     assertRoles(Role.PRIMARY, Role.REPLICA);
     assertEquals("alice 644 after the failover", show(a + "file"));
     assertEquals(5, names(a).size());
@@ -159,7 +158,7 @@ class MirrorServiceTest extends TwoNamespaces {
     write(a + "late", "two");
     limitTarget(1);
     freeze();
-    assertRefused("full", () -> at(second).switchover(false));
+    assertRefused("full", () -> at(first).switchover());
     assertRoles(Role.PRIMARY, Role.REPLICA);
 
     freeze();
@@ -168,7 +167,7 @@ class MirrorServiceTest extends TwoNamespaces {
 
     limitTarget(100);
     freeze();
-    at(second).switchover(false);
+    at(first).switchover();
     assertRoles(Role.REPLICA, Role.PRIMARY);
     assertEquals(List.of("file", "late"), names(b));
   }
@@ -228,7 +227,7 @@ class MirrorServiceTest extends TwoNamespaces {
 
     at(second).pause();
     eventually(() -> row(first).settings().paused());
-    assertRefused("paused", () -> at(second).switchover(false));
+    assertRefused("paused", () -> at(first).switchover());
     mirrors.update(
         row(first)
             .withSettings(
@@ -257,14 +256,14 @@ class MirrorServiceTest extends TwoNamespaces {
     eventually(() -> report(first).error().contains("revoked"));
     write(a + "waiting", "12345");
     eventually(() -> report(first).backlogBytes() == 5 && report(first).lag().isPositive());
-    assertRefused("revoked", () -> at(first).switchover(true));
+    assertRefused("revoked", () -> at(first).switchover());
 
     pair(Mode.PUSH);
     eventually(() -> names(b).equals(List.of("file", "waiting")));
   }
 
   @Test
-  void twoWayLinkAppliesItsRulesAndASupersededServiceStops() throws Exception {
+  void twoWayLinkAppliesItsRulesAndHoldsBackMassDeletions() throws Exception {
     write(b + "file", "two");
     for (int i = 0; i < 3; i++) {
       write(a + "many" + i, "");
@@ -281,9 +280,6 @@ class MirrorServiceTest extends TwoNamespaces {
     eventually(() -> files.exists(a + "back"));
     assertEquals(0, at(first).verify().divergent());
 
-    mirrors.acquire(first.namespace(), id);
-    mirrors.acquire(second.namespace(), id);
-    assertEquals(Exit.SUPERSEDED, awaitExit());
     stop();
 
     List<String> all = names(a);

@@ -31,13 +31,19 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
   ///
   /// @param identity the directory of its certificate and key
   /// @param servers the metadata servers at the time of pairing, as host:port
-  public record Side(String cluster, MirrorAccount account, Path identity, List<String> servers) {
+  /// @param site the cluster's name at the time of pairing
+  public record Side(
+      String cluster, MirrorAccount account, Path identity, List<String> servers, String site) {
     public Side {
       servers = List.copyOf(servers);
     }
 
     public String namespace() {
       return account.namespace();
+    }
+
+    String describe() {
+      return "/" + namespace() + " at " + site;
     }
 
     public String principal() {
@@ -103,7 +109,8 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
         get(values, side + ".cluster"),
         account,
         path.resolve(account.name()),
-        List.of(get(values, side + ".servers").split(",")));
+        List.of(get(values, side + ".servers").split(",")),
+        get(values, side + ".site"));
   }
 
   private static String get(Properties values, String key) {
@@ -131,8 +138,13 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
   }
 
   private static String text(String key, Side side) {
-    return "%1$s.cluster=%2$s\n%1$s.account=%3$s\n%1$s.servers=%4$s\n"
-        .formatted(key, side.cluster(), side.account().name(), String.join(",", side.servers()));
+    return "%1$s.cluster=%2$s\n%1$s.account=%3$s\n%1$s.servers=%4$s\n%1$s.site=%5$s\n"
+        .formatted(
+            key,
+            side.cluster(),
+            side.account().name(),
+            String.join(",", side.servers()),
+            side.site());
   }
 
   /// Returns the path of the state database, which may not exist yet.

@@ -30,6 +30,11 @@ record LinkRows(MirrorLink local, MirrorLink remote) {
     return (order > 0 || (order == 0 && local.settings().paused()) ? local : remote).settings();
   }
 
+  /// Returns the name of a side's cluster.
+  String site(Side side) {
+    return on(side.other()).peer().siteName();
+  }
+
   /// Describes a side for users of either cluster.
   String name(Side side) {
     return peerOf(on(side.other()));

@@ -55,8 +55,9 @@ final class LinkSession implements Closeable {
 
   LinkSession(Link link) {
     this.link = link;
-    local = new SideMonitor(link.local(), link.directory().local());
-    remote = new SideMonitor(link.remote(), link.directory().remote());
+    String service = Takeover.serviceName(link.directory().path());
+    local = new SideMonitor(link.local(), link.directory().local(), service);
+    remote = new SideMonitor(link.remote(), link.directory().remote(), service);
     Path directory = link.directory().path();
     trackers.add(new ChangeTracker(link.local(), directory.resolve("local.cursor"), this::wake));
     trackers.add(new ChangeTracker(link.remote(), directory.resolve("remote.cursor"), this::wake));
@@ -173,7 +174,7 @@ final class LinkSession implements Closeable {
   private void logProblem() {
     String problem = problem();
     if (!closed && !problem.equals(logged.getAndSet(problem))) {
-      link.log().accept(problem.isEmpty() ? "the link has recovered" : problem);
+      link.log().accept(problem.isEmpty() ? "the link is running" : problem);
     }
   }
 
@@ -387,7 +388,7 @@ final class LinkSession implements Closeable {
 
   /// Waits for the first response from each side, or for the failure to get it.
   void awaitContact() throws InterruptedException {
-    while (local.state() == State.STARTING || remote.state() == State.STARTING) {
+    while (local.isUndecided() || remote.isUndecided()) {
       wakeups.acquire();
     }
   }
@@ -422,7 +423,7 @@ final class LinkSession implements Closeable {
   }
 
   /// Ends the remaining side of a link that was deleted, and returns whether nothing is left to do.
-  /// Only an administrator of its own cluster may end a side that is read-only or was promoted.
+  /// Only an administrator of its own cluster may end a side of a one-way link.
   boolean endIfDeleted() throws IOException {
     if (local.state() != State.DELETED && remote.state() != State.DELETED) {
       return false;
@@ -434,16 +435,16 @@ final class LinkSession implements Closeable {
     }
     LinkSide side = link.on(rest);
     MirrorLink row = side.refresh();
-    if (!row.promoted() && (row.role() == Role.PEER || row.role() == Role.PRIMARY)) {
+    if (row.role() == Role.PEER) {
       side.delete();
     } else {
       LinkDirectory.Side identity =
           rest == Side.LOCAL ? link.directory().local() : link.directory().remote();
       String message =
-          ("the link was deleted at its other side; to end it for /%s%s,"
-                  + " run skerry mirror delete %s there")
+          ("the link was deleted at %s; to end it for %s%s," + " run skerry mirror delete %s there")
               .formatted(
-                  identity.namespace() + " at " + identity.servers().get(0),
+                  row.peer().siteName(),
+                  identity.describe(),
                   row.role() == Role.PRIMARY ? "" : " and make that writable",
                   row.name());
       failRequest(rest, Requests.pending(row), message);

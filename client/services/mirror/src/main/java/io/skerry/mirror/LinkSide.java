@@ -65,8 +65,20 @@ final class LinkSide {
     return remember(mirrors.acquire(namespace, id));
   }
 
+  synchronized MirrorLink acquire(String service) throws SkerryException {
+    return remember(mirrors.acquire(namespace, id, service));
+  }
+
   synchronized MirrorLink update(MirrorLink changed) throws SkerryException {
     return remember(mirrors.update(changed));
+  }
+
+  synchronized MirrorLink update(MirrorLink changed, byte[] partnerRole) throws SkerryException {
+    return remember(mirrors.update(changed, partnerRole));
+  }
+
+  byte[] stateRole() throws SkerryException {
+    return mirrors.stateRole(namespace, id);
   }
 
   /// Computes a changed row, or refuses the change.

@@ -19,7 +19,7 @@ final class LinkSupervisor {
   private @Nullable Running running;
   private volatile String lastError = "";
 
-  /// A pairing that another service has taken over. Restarting it would fence that service.
+  /// A pairing whose identities are no longer valid.
   private volatile @Nullable LinkDirectory superseded;
 
   LinkSupervisor(Path directory, Consumer<String> log) {

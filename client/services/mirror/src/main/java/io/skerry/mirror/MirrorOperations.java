@@ -127,7 +127,7 @@ public final class MirrorOperations {
   }
 
   /// Ends the link and makes this side writable. A replica first returns to its recovery point. The
-  /// service ends the other side, but never makes it writable.
+  /// service ends the other side of a two-way link; that of a one-way link needs its administrator.
   ///
   /// @param force also if this side is frozen, or is a replica that cannot be made consistent
   /// @return a message for the user
@@ -143,16 +143,23 @@ public final class MirrorOperations {
               .map(
                   name -> "\nan incomplete round was undone; its files are in the snapshot " + name)
               .orElse("");
-    } else if (row.role() == Role.PRIMARY) {
+    }
+    if (row.role() != Role.PEER) {
       message +=
-          "\na replica stays read-only until skerry mirror delete %s is run for %s"
-              .formatted(link.name(), LinkRows.peerOf(row));
+          "\nunless that is done, also run skerry mirror delete %s for %s%s"
+              .formatted(
+                  link.name(),
+                  row.peer().describe(),
+                  row.role() == Role.PRIMARY ? ", which stays read-only until then" : "");
     }
     side.delete();
     try {
       serveHere();
     } catch (IOException e) {
-      message += "\nthe other side was not reached; delete the mirror there too";
+      message +=
+          row.role() == Role.PEER
+              ? "\n" + row.peer().siteName() + " was not reached; delete the mirror there too"
+              : "";
     }
     return message;
   }
@@ -172,20 +179,13 @@ public final class MirrorOperations {
     return row;
   }
 
-  /// Returns whether [#failover] would start a promotion that omits the other side's latest
-  /// changes. A front end asks the user first in that case.
-  public boolean failoverMayLoseChanges() {
-    return link.role() == Role.FROZEN
-        || (link.role() == Role.REPLICA && link.recoveryPoint().isPresent());
-  }
-
   /// Makes this side the primary without contacting the other. A replica returns to its recovery
   /// point. A primary that a switchover has left frozen resumes without loss.
   ///
   /// @param force also promote a replica that cannot be made consistent, or a former primary that
   ///   was superseded, restored or rolled back, whose files then replace those of its replica
   public Failover failover(boolean force) throws IOException {
-    requireOneWay();
+    requireOneWay(link);
     MirrorLink row = side.refresh();
     if (row.role() == Role.PRIMARY && row.promoted() && !force) {
       return new Failover(
@@ -219,13 +219,13 @@ public final class MirrorOperations {
         true, row.epoch(), row.recoveryPoint().map(MirrorRecoveryPoint::sourceTime), safety);
   }
 
-  private static boolean isReplica(MirrorLink row) {
+  static boolean isReplica(MirrorLink row) {
     return row.role() == Role.REPLICA
         || row.role() == Role.PROMOTING
         || MirrorPlanner.isFrozen(row, FreezeReason.RESTORED_REPLICA);
   }
 
-  private static void requirePromotable(MirrorLink row) throws IOException {
+  static void requirePromotable(MirrorLink row) throws IOException {
     if (isReplica(row)) {
       requireRecoveryPoint(row);
     } else if (row.role() == Role.PRIMARY) {
@@ -249,35 +249,46 @@ public final class MirrorOperations {
     }
   }
 
-  private void requireOneWay() throws IOException {
+  static void requireOneWay(MirrorLink link) throws IOException {
     if (link.role() == Role.PEER) {
       throw new IOException(
           "mirror " + link.name() + " is two-way; both sides are always writable");
     }
   }
 
-  /// Moves the primary role without losing a write. Does nothing if it is already there.
+  /// Makes the other side the primary without losing a write. Does nothing if it already is. Only a
+  /// primary's own administrator can give up its role.
   ///
-  /// @param toPeer whether the other side becomes the primary instead of this one
   /// @return a message for the user
-  public String switchover(boolean toPeer) throws IOException {
-    requireOneWay();
-    return request(Request.Kind.SWITCHOVER, toPeer ? Requests.TO_PEER : "");
+  public String switchover() throws IOException {
+    requireOneWay(link);
+    return request(Request.Kind.SWITCHOVER, "").result();
   }
 
-  /// Reverses the failover that promoted this side. What only the old primary had becomes conflict
-  /// copies. Does nothing if there is no failover to reverse.
+  /// The result of a failback.
   ///
-  /// @return a message for the user
-  public String failback() throws IOException {
-    requireOneWay();
-    return request(Request.Kind.FAILBACK, "");
+  /// @param complete false if the request waits for that of the other side's administrator
+  /// @param message for the user
+  public record Failback(boolean complete, String message) {}
+
+  /// Reverses a failover, once the administrators of both sides have called this, in either order.
+  /// The old primary's own changes are merged into the new one first. Does nothing if there is no
+  /// failover to reverse.
+  public Failback failback() throws IOException {
+    requireOneWay(link);
+    Request result = request(Request.Kind.FAILBACK, "");
+    return result.state() == Request.State.SUCCEEDED
+        ? new Failback(true, result.result())
+        : new Failback(
+            false,
+            "the failback is authorized here; to start it, run at %s: skerry mirror failback %s"
+                .formatted(link.peer().siteName(), link.name()));
   }
 
   /// Reads and hashes both sides: the recovery point of a one-way link, whose next round repairs
   /// the differences, or the live trees of a two-way link.
   public Verification verify() throws IOException {
-    return Verification.parse(request(Request.Kind.VERIFY, ""));
+    return Verification.parse(request(Request.Kind.VERIFY, "").result());
   }
 
   /// Carries out a mass deletion that a two-way link is holding back.
@@ -288,16 +299,17 @@ public final class MirrorOperations {
     if (link.role() != Role.PEER) {
       throw new IOException("mirror " + link.name() + " is one-way and holds no deletions back");
     }
-    return request(Request.Kind.CONFIRM, restore ? Requests.RESTORE : "");
+    return request(Request.Kind.CONFIRM, restore ? Requests.RESTORE : "").result();
   }
 
-  private String request(Request.Kind kind, String argument) throws IOException {
+  /// Returns the request once it has succeeded, or waits for the other administrator.
+  private Request request(Request.Kind kind, String argument) throws IOException {
     Request wanted =
         new Request(UUID.randomUUID().toString(), kind, Request.State.PENDING, argument);
     Request request = side.modify(row -> submit(row, wanted)).request().orElseThrow();
     Request result = await(request);
-    if (result.state() == Request.State.SUCCEEDED) {
-      return result.result();
+    if (result.state() != Request.State.FAILED) {
+      return result;
     }
     boolean frozen = MirrorPlanner.isFrozen(side.row(), FreezeReason.SWITCHOVER);
     throw new IOException(
@@ -331,16 +343,18 @@ public final class MirrorOperations {
   private Request await(Request request) throws IOException {
     Stopwatch waited = new Stopwatch();
     Stopwatch quiet = new Stopwatch();
+    boolean served = false;
     while (true) {
       MirrorLink row = side.refresh();
       Request current =
           row.request()
               .filter(it -> it.id().equals(request.id()))
               .orElseThrow(() -> new IOException("another request has replaced this one"));
-      if (current.state() != Request.State.PENDING) {
+      if (current.state() != Request.State.PENDING || (served && Requests.awaitsPartner(row))) {
         return current;
       }
       try {
+        served = true;
         if (serveHere()) {
           continue;
         } else if (waited.exceeds(STARTUP_GRACE)
@@ -379,12 +393,16 @@ public final class MirrorOperations {
         .noneMatch(it -> it.principal().equals(side.row().principal()))) {
       return false;
     }
-    Optional<MirrorService> opened = MirrorService.tryOpen(directory.path(), progress);
-    if (opened.isPresent()) {
-      try (MirrorService service = opened.get()) {
-        service.serveRequests();
-      }
+    if (Takeover.isServedElsewhere(side.row(), Takeover.serviceName(directory.path()))) {
+      return false;
     }
-    return opened.isPresent();
+    Optional<MirrorService> opened = MirrorService.tryOpen(directory.path(), progress);
+    if (opened.isEmpty()) {
+      return false;
+    }
+    try (MirrorService service = opened.get()) {
+      service.serveRequests();
+    }
+    return true;
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.mirror;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Request.Kind;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.sync.Side;
@@ -38,15 +39,9 @@ final class MirrorPlanner {
   private final LinkRows rows;
   private final String name;
 
-  /// The side with a pending switchover or failback.
-  private final Optional<Side> requester;
-
   private MirrorPlanner(LinkRows rows) {
     this.rows = rows;
     name = rows.local().name();
-    requester =
-        rows.find(row -> row.promoted() && Requests.changesRoles(row))
-            .or(() -> rows.find(Requests::changesRoles));
   }
 
   static Step next(LinkRows rows) {
@@ -77,11 +72,17 @@ final class MirrorPlanner {
     String keep =
         rows.on(source).promoted()
             ? "delete the link at both sides and merge them with a two-way link"
-            : "run skerry mirror failover %1$s and then skerry mirror failback %1$s at the replica"
-                .formatted(rows.local().name());
+            : ("run skerry mirror failover %1$s at %2$s, and then skerry mirror failback %1$s at both"
+                    + " sites")
+                .formatted(rows.local().name(), rows.site(source.other()));
     return ("%s was restored or rolled back, and its replica %s may have newer data. To keep"
-            + " that data, %s; to discard it, run skerry mirror failover --force %s at the source")
-        .formatted(rows.name(source), rows.name(source.other()), keep, rows.local().name());
+            + " that data, %s; to discard it, run skerry mirror failover --force %s at %s")
+        .formatted(
+            rows.name(source),
+            rows.name(source.other()),
+            keep,
+            rows.local().name(),
+            rows.site(source));
   }
 
   static boolean isFrozen(MirrorLink row, FreezeReason reason) {
@@ -133,58 +134,84 @@ final class MirrorPlanner {
   }
 
   private Step supersede(Side old) {
-    if (isProtected(old)) {
+    if (rows.on(old).promoted() && !yields(old)) {
       return splitBrain();
     }
     MirrorLink frozen =
         rows.on(old).withRole(Role.PRIMARY, latestEpoch()).withFrozen(FreezeReason.SUPERSEDED);
-    return update(old, frozen, rows.name(old) + " is frozen because the other side was promoted");
+    return update(
+        old,
+        frozen,
+        "%s is frozen because %s was promoted".formatted(rows.name(old), rows.site(old.other())));
   }
 
+  /// A failback changes the files of both sides, so it needs a request at each.
   private Step diverged(Side primary) {
     Side old = primary.other();
+    Optional<Side> missing = rows.find(row -> Requests.pending(row, Kind.FAILBACK).isEmpty());
+    Optional<Side> asked = rows.find(row -> Requests.pending(row, Kind.FAILBACK).isPresent());
+    String problem = rows.name(old) + " is frozen and may have changes that the primary lacks; ";
     if (rows.on(old).promoted() && rows.on(primary).promoted()) {
       return splitBrain();
-    } else if (!isRequested(Request.Kind.FAILBACK) || isProtected(primary) || isProtected(old)) {
+    } else if (asked.isEmpty() || rows.find(Requests::handsOver).isPresent()) {
       return blocked(
-          ("%s is frozen and may have changes that the primary lacks; run skerry"
-                  + " mirror failback %s as an administrator of %s")
-              .formatted(rows.name(old), name, rows.name(rows.on(old).promoted() ? old : primary)));
+          problem
+              + "run skerry mirror failback %s at both %s and %s"
+                  .formatted(name, rows.site(primary), rows.site(old)));
     } else if (rows.settings().paused()) {
       return blocked(pausedMessage(name));
+    } else if (missing.isEmpty()) {
+      return rows.find(Requests::awaitsPartner)
+          .map(side -> note(side, ""))
+          .orElseGet(() -> after(Action.RESCUE, assign(old, Role.REPLICA, latestEpoch())));
+    } else if (!Requests.awaitsPartner(rows.on(asked.get()))) {
+      return note(asked.get(), Requests.AWAITING_PARTNER);
     }
-    return after(Action.RESCUE, assign(old, Role.REPLICA, latestEpoch()));
+    return new Step(Action.BLOCKED, old, rows.on(old), problem + failbackAt(missing.get()));
+  }
+
+  private String failbackAt(Side side) {
+    return "run at %s: skerry mirror failback %s".formatted(rows.site(side), name);
   }
 
   private Step mirroring(Side primary) {
     MirrorLink source = rows.on(primary);
     MirrorLink target = rows.on(primary.other());
+    boolean failingBack = source.promoted() && Requests.pending(target, Kind.FAILBACK).isPresent();
     if (source.epoch() < target.epoch()) {
       return assign(primary, Role.PRIMARY, target.epoch());
-    } else if (requester.isEmpty()) {
-      return steady(Action.ONE_WAY, primary);
-    } else if (!isAskedToYield(primary)) {
-      String preserved = isRequested(Request.Kind.FAILBACK) ? request().result() : "";
-      return finish(
-          Request.State.SUCCEEDED,
-          "%s is the primary (epoch %d)%s"
-              .formatted(rows.name(primary), source.epoch(), preserved));
+    } else if (Requests.changesRoles(target) && !failingBack) {
+      return succeed(primary.other(), primary);
+    } else if (!yields(primary)) {
+      if (failingBack) {
+        return blocked(failbackAt(primary));
+      }
+      return Requests.changesRoles(source)
+          ? succeed(primary, primary)
+          : steady(Action.ONE_WAY, primary);
     } else if (rows.settings().paused()) {
       return blocked(pausedMessage(name));
     } else if (source.epoch() != target.epoch()) {
       return blocked(
           "the primary was promoted after the last round; repeat the command when skerry mirror"
               + " status shows no lag");
-    } else if (isProtected(primary)) {
-      return blocked(
-          "a failover promoted %s, so its administrator must run skerry mirror failback %s"
-              .formatted(rows.name(primary), name));
     }
     return new Step(
         Action.CATCH_UP,
         primary,
         source.withFrozen(FreezeReason.SWITCHOVER),
         rows.name(primary) + " is frozen for the switchover");
+  }
+
+  private Step succeed(Side requester, Side primary) {
+    MirrorLink row = rows.on(requester);
+    String result =
+        "%s is the primary (epoch %d)%s"
+            .formatted(
+                rows.name(primary),
+                rows.on(primary).epoch(),
+                Requests.awaitsPartner(row) ? "" : row.request().orElseThrow().result());
+    return update(requester, Requests.with(row, Request.State.SUCCEEDED, result), "");
   }
 
   private Step withoutPrimary(Side replica) {
@@ -202,32 +229,17 @@ final class MirrorPlanner {
     } else if (isFrozen(row, FreezeReason.SUPERSEDED)) {
       return noPrimary();
     } else if (isFrozen(row, FreezeReason.SWITCHOVER)
-        && isAskedToYield(side)
-        && !isProtected(side)
+        && yields(side)
         && !rows.settings().paused()) {
       return after(Action.LAST_ROUND, assign(side, Role.REPLICA, latestEpoch() + 1));
     }
     return assign(side, Role.PRIMARY, row.epoch());
   }
 
-  private boolean isAskedToYield(Side primary) {
-    if (isRequested(Request.Kind.SWITCHOVER)) {
-      return request().result().equals(Requests.TO_PEER) == (requester.orElseThrow() == primary);
-    }
-    return isRequested(Request.Kind.FAILBACK) && rows.on(primary).promoted();
-  }
-
-  /// After a failover, the service changes the promoted side only at its administrator's request.
-  private boolean isProtected(Side side) {
-    return rows.on(side).promoted() && !Requests.changesRoles(rows.on(side));
-  }
-
-  private boolean isRequested(Request.Kind kind) {
-    return requester.isPresent() && request().kind() == kind;
-  }
-
-  private Request request() {
-    return rows.on(requester.orElseThrow()).request().orElseThrow();
+  /// Returns whether the side's own administrator has asked it to give up the primary role.
+  private boolean yields(Side side) {
+    MirrorLink row = rows.on(side);
+    return Requests.handsOver(row) || (row.promoted() && Requests.changesRoles(row));
   }
 
   private long latestEpoch() {
@@ -260,15 +272,15 @@ final class MirrorPlanner {
     return new Step(rows.settings().paused() ? Action.PAUSED : action, side, rows.on(side), "");
   }
 
+  /// Fails the pending role changes first.
   private Step blocked(String message) {
-    return requester.filter(side -> rows.on(side).role() != Role.PROMOTING).isPresent()
-        ? finish(Request.State.FAILED, message)
-        : new Step(Action.BLOCKED, Side.LOCAL, rows.local(), message);
+    return rows.find(row -> Requests.changesRoles(row) && row.role() != Role.PROMOTING)
+        .map(side -> update(side, Requests.with(rows.on(side), Request.State.FAILED, message), ""))
+        .orElseGet(() -> new Step(Action.BLOCKED, Side.LOCAL, rows.local(), message));
   }
 
-  private Step finish(Request.State state, String result) {
-    Side side = requester.orElseThrow();
-    return update(side, Requests.with(rows.on(side), state, result), "");
+  private Step note(Side side, String text) {
+    return update(side, Requests.with(rows.on(side), Request.State.PENDING, text), "");
   }
 
   private Step assign(Side side, Role role, long epoch) {

@@ -29,7 +29,7 @@ public final class MirrorService implements Closeable {
     STOPPED,
     /// The link was deleted, and its directory has been removed.
     DELETED,
-    /// Another service has taken over, or both credentials were revoked. Do not restart.
+    /// Both credentials were revoked or replaced. Do not restart.
     SUPERSEDED
   }
 

@@ -119,7 +119,8 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
     PrivateFiles.write(files.key(), joined.privateKey());
     PrivateFiles.write(files.certificate(), joined.certificateChain());
     PrivateFiles.write(files.ca(), joined.ca());
-    return new LinkDirectory.Side(joined.cluster(), account, directory, joined.metadataServers());
+    return new LinkDirectory.Side(
+        joined.cluster(), account, directory, joined.metadataServers(), site);
   }
 
   @Override

@@ -7,8 +7,8 @@ import java.util.Optional;
 /// Interprets the request in a link's row. While a request is pending, its result field holds its
 /// argument, or what a failback has preserved so far.
 final class Requests {
-  /// Marks a switchover that promotes the other side instead of the one that holds the request.
-  static final String TO_PEER = "to-peer";
+  /// Marks a failback that the other side's administrator has yet to request.
+  static final String AWAITING_PARTNER = "awaiting-partner";
 
   /// Marks a confirmation that undoes the mass deletion.
   static final String RESTORE = "restore";
@@ -25,10 +25,20 @@ final class Requests {
     return pending(row).filter(request -> request.kind() == kind);
   }
 
+  /// Returns whether a switchover is pending, which always asks for the other side's promotion.
+  static boolean handsOver(MirrorLink row) {
+    return pending(row, Request.Kind.SWITCHOVER).isPresent();
+  }
+
+  static boolean awaitsPartner(MirrorLink row) {
+    return pending(row, Request.Kind.FAILBACK)
+        .filter(it -> it.result().equals(AWAITING_PARTNER))
+        .isPresent();
+  }
+
   /// Returns whether a switchover or failback is pending.
   static boolean changesRoles(MirrorLink row) {
-    return pending(row, Request.Kind.SWITCHOVER).isPresent()
-        || pending(row, Request.Kind.FAILBACK).isPresent();
+    return handsOver(row) || pending(row, Request.Kind.FAILBACK).isPresent();
   }
 
   /// Returns the row with its pending request changed; the same row if it has none.

@@ -2,7 +2,9 @@ package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
+import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.sync.Side;
 import io.skerry.sync.namespace.DivergenceRescue;
@@ -43,10 +45,21 @@ final class RoleChanges {
       case RESCUE -> changed = recordRescue(step, rescue(step.side()));
       default -> {}
     }
-    link.on(step.side()).update(changed);
+    LinkSide side = link.on(step.side());
+    if (needsStatement(side.row(), changed)) {
+      side.update(changed, link.on(step.side().other()).stateRole());
+    } else {
+      side.update(changed);
+    }
     if (!step.message().isEmpty()) {
       link.log().accept(step.message());
     }
+  }
+
+  /// Returns whether a cluster accepts the change only with its partner's signed role.
+  private static boolean needsStatement(MirrorLink row, MirrorLink changed) {
+    return (row.role() == Role.REPLICA && changed.role() == Role.PRIMARY)
+        || MirrorPlanner.isFrozen(changed, FreezeReason.SUPERSEDED);
   }
 
   /// Each round copies what was written during the previous one. Stops when they cease to shrink.
@@ -120,7 +133,7 @@ final class RoleChanges {
   }
 
   private static MirrorLink withSummary(MirrorLink row, String summary) {
-    return row.request().filter(it -> it.kind() == Request.Kind.FAILBACK).isPresent()
+    return Requests.pending(row, Request.Kind.FAILBACK).isPresent()
         ? Requests.with(row, Request.State.PENDING, summary)
         : row;
   }

@@ -2,9 +2,11 @@ package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.Takeover.Holder;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +18,8 @@ final class SideMonitor {
   private static final Duration MIN_REPORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_REPORT_INTERVAL = Duration.ofSeconds(10);
 
-  /// The time that another service gets to take the second fence too.
-  private static final Duration TAKEOVER_GRACE = Duration.ofSeconds(3);
+  /// How long the last response of a cluster tells who holds its fence.
+  private static final Duration FRESH = Duration.ofSeconds(3);
 
   /// The time that a new pairing on this machine gets to store its identities.
   private static final Duration PAIRING_GRACE = Duration.ofSeconds(15);
@@ -31,14 +33,15 @@ final class SideMonitor {
     HELD,
     /// An administrator holds the fence for a failover.
     PROMOTING,
-    /// The fence was held and is no longer.
-    LOST,
+    /// Another client has the fence, and this service waits for its turn.
+    STANDBY,
     /// The identity was revoked or replaced.
     REFUSED,
     DELETED,
     FAILED
   }
 
+  private final String service;
   private final LinkSide side;
   private final LinkDirectory.Side identity;
   private final Stopwatch sinceContact = new Stopwatch();
@@ -49,12 +52,18 @@ final class SideMonitor {
   private volatile String failure = "";
   private @Nullable MirrorReport reported;
 
-  /// The epoch at which the fence was last held; 0 if never.
-  private long heldEpoch;
+  private volatile boolean everHeld;
 
-  SideMonitor(LinkSide side, LinkDirectory.Side identity) {
+  /// The holders of this fence and of the other, and for how long they have been the same.
+  private List<Holder> holders = List.of();
+
+  private final Stopwatch sinceOtherHolders = new Stopwatch();
+
+  /// @param service the name of this service
+  SideMonitor(LinkSide side, LinkDirectory.Side identity, String service) {
     this.side = side;
     this.identity = identity;
+    this.service = service;
   }
 
   State state() {
@@ -74,18 +83,20 @@ final class SideMonitor {
                 && other.sinceContact.exceeds(REQUEST_TIMEOUT)));
   }
 
+  /// Returns whether the first poll is outstanding, or the fence is about to be taken over.
+  boolean isUndecided() {
+    return state == State.STARTING || (state == State.STANDBY && holder() == Holder.SILENT_SERVICE);
+  }
+
   boolean isSuperseded() {
-    return state == State.LOST || (state == State.REFUSED && sinceChange.exceeds(PAIRING_GRACE));
+    return state == State.REFUSED && sinceChange.exceeds(PAIRING_GRACE);
   }
 
   /// Returns why the service cannot use this side.
   Optional<String> problem() {
     String reason =
         failure.isEmpty() && sinceContact.exceeds(SILENCE) ? "the cluster is unreachable" : failure;
-    return reason.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "/%s at %s: %s".formatted(identity.namespace(), identity.servers().get(0), reason));
+    return reason.isEmpty() ? Optional.empty() : Optional.of(identity.describe() + ": " + reason);
   }
 
   synchronized void poll(SideMonitor other) {
@@ -99,11 +110,17 @@ final class SideMonitor {
         enter(State.REFUSED, "the link was paired again, which replaced this credential");
       } else if (row.role() == Role.PROMOTING) {
         enter(State.PROMOTING, "");
-      } else if (row.held() || mayAcquire(row, other)) {
-        heldEpoch = (row.held() ? row : side.acquire()).epoch();
+      } else if (row.held()) {
+        enter(State.HELD, "");
+      } else if (mayAcquire(other)) {
+        side.acquire(service);
+        everHeld = true;
+        reported = null;
         enter(State.HELD, "");
       } else {
-        enter(State.LOST, "another process has taken over the link");
+        String holder = row.status().service();
+        enter(
+            State.STANDBY, "standing by" + (holder.isEmpty() ? "" : " for the service " + holder));
       }
     } catch (SkerryException e) {
       State next =
@@ -116,16 +133,25 @@ final class SideMonitor {
     }
   }
 
-  /// Another service takes both fences. A failover, a restore or a rollback takes only one.
-  private boolean mayAcquire(MirrorLink row, SideMonitor other) {
-    // The poll that noticed the loss has canceled the round, which must not get the new fence.
-    boolean noticed = state == State.LOST || state == State.PROMOTING;
-    return heldEpoch == 0
-        || (noticed && row.promoted() && row.epoch() > heldEpoch && other.state != State.LOST)
-        || (state == State.LOST
-            && sinceChange.exceeds(TAKEOVER_GRACE)
-            && other.state == State.HELD
-            && !other.sinceContact.exceeds(TAKEOVER_GRACE.dividedBy(2)));
+  private Holder holder() {
+    return side.cached()
+        .filter(_ -> !sinceContact.exceeds(FRESH))
+        .map(row -> Takeover.holder(row, service, !everHeld))
+        .orElse(Holder.UNKNOWN);
+  }
+
+  private boolean mayAcquire(SideMonitor other) {
+    List<Holder> current = List.of(holder(), other.holder());
+    if (!current.equals(holders) || state != State.STANDBY) {
+      holders = current;
+      sinceOtherHolders.restart();
+    }
+    boolean decisive = identity.principal().compareTo(other.identity.principal()) < 0;
+    // The poll that notices a loss cancels the round, which must not get the new fence.
+    return (!everHeld || state == State.STANDBY || state == State.PROMOTING)
+        && Takeover.delay(current.getFirst(), current.getLast(), decisive)
+            .filter(sinceOtherHolders::exceeds)
+            .isPresent();
   }
 
   private void enter(State next, String reason) {

@@ -75,7 +75,7 @@ final class FakeSide {
   static Link link(FakeSide local, FakeSide remote) throws IOException {
     var side =
         new LinkDirectory.Side(
-            "c", MirrorAccount.parse(SERVICE).orElseThrow(), Path.of("unused"), List.of());
+            "c", MirrorAccount.parse(SERVICE).orElseThrow(), Path.of("unused"), List.of(), "a");
     var link =
         new Link(
             new LinkDirectory(Path.of("unused"), "id", "data", side, side),
@@ -104,13 +104,20 @@ final class FakeSide {
         fake(
             Mirrors.class,
             Map.of(
-                "get", _ -> row,
-                "acquire", _ -> row,
-                "update", args -> update((MirrorLink) args[0]),
-                "createSnapshot", args -> createSnapshot((Set<?>) args[2]),
+                "get",
+                _ -> row,
+                "acquire",
+                _ -> row,
+                "stateRole",
+                _ -> new byte[0],
+                "update",
+                args -> update((MirrorLink) args[0]),
+                "createSnapshot",
+                args -> createSnapshot((Set<?>) args[2]),
                 "commitRecoveryPoint",
-                    args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
-                "delete", _ -> deleted = true));
+                args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
+                "delete",
+                _ -> deleted = true));
     var caller =
         new UserAccount(
             "admin",

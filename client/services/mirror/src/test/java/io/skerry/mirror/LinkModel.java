@@ -7,6 +7,7 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.MirrorPlanner.Action;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
@@ -25,7 +26,7 @@ import java.util.Set;
 record LinkModel(Site local, Site remote, Optional<Running> running) {
   private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
-      new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false);
+      new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false, "", 0);
 
   record Site(MirrorLink row, int tree) {}
 
@@ -154,8 +155,10 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
   private LinkModel store(Step step) {
     MirrorLink old = rows().on(step.side());
     boolean demotes = step.changed().role() != old.role() && step.changed().role() != Role.PRIMARY;
-    assertFalse(
-        demotes && old.promoted() && !Requests.changesRoles(old), "the server would refuse");
+    boolean exempt =
+        MirrorPlanner.isFrozen(old, FreezeReason.RESTORED_REPLICA)
+            || (MirrorPlanner.isFrozen(step.changed(), FreezeReason.SUPERSEDED) && !old.promoted());
+    assertFalse(demotes && !exempt && !Requests.changesRoles(old), "the server would refuse");
     return update(step.side(), step.changed());
   }
 

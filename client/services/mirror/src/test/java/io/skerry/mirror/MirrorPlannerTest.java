@@ -77,7 +77,6 @@ final class MirrorPlannerTest {
         commands.add(link.failover(side));
       }
       commands.add(link.request(side, Request.Kind.SWITCHOVER, ""));
-      commands.add(link.request(side, Request.Kind.SWITCHOVER, Requests.TO_PEER));
       commands.add(link.request(side, Request.Kind.FAILBACK, ""));
       if (Requests.changesRoles(row)) {
         commands.add(link.update(side, Requests.with(row, Request.State.FAILED, "")));
@@ -97,7 +96,10 @@ final class MirrorPlannerTest {
       link = link.failover(link.rows().find(Role.PROMOTING).orElseThrow());
     }
     link = link.settle();
-    assertEquals(Optional.empty(), link.rows().find(Requests::changesRoles), state::toString);
+    assertEquals(
+        Optional.empty(),
+        link.rows().find(it -> Requests.changesRoles(it) && !Requests.awaitsPartner(it)),
+        state::toString);
     if (link.rows().find(it -> !it.promoted()).isEmpty()) {
       assertBlocked(link.rows(), "skerry mirror delete");
       return;
@@ -106,6 +108,7 @@ final class MirrorPlannerTest {
     Optional<Side> promoted = link.rows().find(MirrorLink::promoted);
     if (promoted.isPresent()) {
       link = link.request(promoted.get(), Request.Kind.FAILBACK, "").settle();
+      link = link.request(promoted.get().other(), Request.Kind.FAILBACK, "").settle();
       assertEquals(promoted, link.rows().find(Role.REPLICA), state::toString);
     }
     assertEquals(Action.ONE_WAY, MirrorPlanner.next(link.rows()).action(), state::toString);
@@ -122,13 +125,15 @@ final class MirrorPlannerTest {
   @Test
   void aSwitchoverRepeatedAtAnyPointEndsWithTheSamePrimary() {
     LinkModel link =
-        LinkModel.initial().write(Side.LOCAL, 1).request(Side.REMOTE, Request.Kind.SWITCHOVER, "");
+        LinkModel.initial().write(Side.LOCAL, 1).request(Side.LOCAL, Request.Kind.SWITCHOVER, "");
     for (int i = 0; i < 30; i++) {
-      MirrorLink row =
-          link.crash().request(Side.REMOTE, Request.Kind.SWITCHOVER, "").settle().rows().remote();
+      LinkRows rows = link.crash().request(Side.LOCAL, Request.Kind.SWITCHOVER, "").settle().rows();
       assertEquals(
           List.of(Role.PRIMARY, 2L, Request.State.SUCCEEDED),
-          List.of(row.role(), row.epoch(), row.request().orElseThrow().state()));
+          List.of(
+              rows.remote().role(),
+              rows.remote().epoch(),
+              rows.local().request().orElseThrow().state()));
       link = link.advance();
     }
     assertEquals(Role.PRIMARY, link.rows().remote().role());

@@ -23,13 +23,13 @@ final class RoleChangesTest {
   private final List<Role> rolesDuringRounds = new ArrayList<>();
 
   RoleChangesTest() {
-    next.row =
-        next.row.withRequest(new Request("id", Request.Kind.SWITCHOVER, Request.State.PENDING, ""));
+    old.row =
+        old.row.withRequest(new Request("id", Request.Kind.SWITCHOVER, Request.State.PENDING, ""));
   }
 
   private void switchOver(RoleChanges.Copier rounds) throws IOException {
     Link link = FakeSide.link(old, next);
-    for (int i = 0; i < MAX_STEPS && Requests.changesRoles(next.row); i++) {
+    for (int i = 0; i < MAX_STEPS && Requests.changesRoles(old.row); i++) {
       new RoleChanges(link, rounds).execute(MirrorPlanner.next(link.rows()));
       assertFalse(old.row.role() == Role.PRIMARY && next.row.role() == Role.PRIMARY);
     }

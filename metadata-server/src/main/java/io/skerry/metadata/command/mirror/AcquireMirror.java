@@ -13,7 +13,13 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.MirrorConfig;
 
 /// Gives the fence of a link to the calling client. A new mirror identity replaces the link's.
-public record AcquireMirror(MirrorAccess access) implements ClientCommand {
+///
+/// @param service names the caller for standby services; empty unless it will run the link
+public record AcquireMirror(MirrorAccess access, String service) implements ClientCommand {
+  public AcquireMirror(MirrorAccess access) {
+    this(access, "");
+  }
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
@@ -29,7 +35,10 @@ public record AcquireMirror(MirrorAccess access) implements ClientCommand {
     if (!MirrorAccess.mayUse(caller, link)) {
       link = link.withConfig(link.config().withPrincipal(caller.principal()), link.promotion());
     }
-    state.put(link.withFence(access.newFence()));
+    var status =
+        new Mirror.Status(
+            link.status().report(), link.status().atMillis(), MirrorRules.printable(service));
+    state.put(link.withFence(access.newFence()).withStatus(status));
     return Outcome.done();
   }
 }

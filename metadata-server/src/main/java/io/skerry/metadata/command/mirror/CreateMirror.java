@@ -80,7 +80,7 @@ public record CreateMirror(
             Mirror.Promotion.NONE,
             Mirror.Fence.NONE,
             Mirror.Snapshots.NONE,
-            new Mirror.Status(Optional.empty(), nowMillis)));
+            new Mirror.Status(Optional.empty(), nowMillis, "")));
     return Outcome.done();
   }
 

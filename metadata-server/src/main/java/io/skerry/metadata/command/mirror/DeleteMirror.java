@@ -17,7 +17,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// Deletes one side of a link and its snapshots.
-public record DeleteMirror(MirrorAccess access) implements ClientCommand {
+///
+/// @param pairing whether the caller is a mirror identity that may still undo its pairing
+public record DeleteMirror(MirrorAccess access, boolean pairing) implements ClientCommand {
+  public DeleteMirror(MirrorAccess access) {
+    this(access, false);
+  }
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
@@ -26,9 +32,14 @@ public record DeleteMirror(MirrorAccess access) implements ClientCommand {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.find(state);
-    // Otherwise the service could create the link again, without the record of the failover.
-    boolean promoted = link.promotion().promoted() || link.role() == MirrorConfig.Role.PROMOTING;
-    if (!MirrorAccess.mayUse(access.caller(), link) || (promoted && access.caller().isMirror())) {
+    // The service must not end the protection of a source, or make a replica writable.
+    boolean unused =
+        pairing
+            && link.config().epoch() == 1
+            && link.role() != MirrorConfig.Role.PROMOTING
+            && link.snapshots().recoveryPoint().isEmpty();
+    boolean reserved = link.role() != MirrorConfig.Role.PEER && !unused;
+    if (!MirrorAccess.mayUse(access.caller(), link) || (reserved && access.caller().isMirror())) {
       throw notPermitted("Only an administrator of this cluster can delete mirror " + link.name());
     }
     new LinkSnapshots(state, link).retain(Optional.empty(), List.of());

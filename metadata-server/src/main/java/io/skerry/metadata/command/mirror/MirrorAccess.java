@@ -2,7 +2,6 @@ package io.skerry.metadata.command.mirror;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
-import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.permission.Caller;
@@ -58,16 +57,5 @@ public record MirrorAccess(Caller caller, long token, int namespace, String id) 
         "Mirror %s was taken over by %s"
             .formatted(
                 link.name(), link.role() == Role.PROMOTING ? "a failover" : "another process"));
-  }
-
-  /// Keeps a service from undoing a failover of the namespace, through whichever link.
-  static void requireDemotable(StateReader state, Mirror link) throws RejectedException {
-    if (!link.promotion().demotionRequested()
-        && state.mirrors(link.namespace()).stream().anyMatch(it -> it.promotion().promoted())) {
-      throw notPermitted(
-          "A failover promoted this namespace, so an administrator of its own cluster must request"
-              + " the failback or switchover of mirror "
-              + link.name());
-    }
   }
 }

@@ -7,7 +7,6 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class MirrorGuard {
     }
     Mirror.Fence fence = new Mirror.Fence(caller.principal(), token);
     if (caller.isMirror()) {
-      requireService(state, links, fence, effect);
+      requireService(links, fence, effect);
     }
     if (!effect.writesFiles()) {
       return;
@@ -48,8 +47,7 @@ public final class MirrorGuard {
     }
   }
 
-  private static void requireService(
-      StateReader state, List<Mirror> links, Mirror.Fence fence, Effect effect)
+  private static void requireService(List<Mirror> links, Mirror.Fence fence, Effect effect)
       throws RejectedException {
     if (effect == Effect.ADMINISTRATION) {
       throw notPermitted(
@@ -64,8 +62,13 @@ public final class MirrorGuard {
     if (!own.fence().equals(fence)) {
       throw MirrorAccess.fenced(own);
     }
-    if (own.role() == Role.PRIMARY && effect.writesFiles()) {
-      MirrorAccess.requireDemotable(state, own);
+    // A frozen side is read-only for everybody, which the caller reports.
+    boolean source =
+        own.role() == Role.PRIMARY || (own.role() == Role.FROZEN && !effect.writesFiles());
+    if (source && !ServiceTransitions.isFailingBack(own)) {
+      throw notPermitted(
+          "The service of mirror %s can only read here, unless an administrator requests a failback"
+              .formatted(own.name()));
     }
   }
 }

@@ -49,7 +49,9 @@ public record ReportMirror(long nowMillis, MirrorAccess access, MirrorReport rep
                 .map(MirrorRules::printable)
                 .toList(),
             MirrorRules.printable(report.error()));
-    state.put(link.withStatus(new Mirror.Status(Optional.of(stored), nowMillis)));
+    state.put(
+        link.withStatus(
+            new Mirror.Status(Optional.of(stored), nowMillis, link.status().service())));
     return Outcome.done();
   }
 }

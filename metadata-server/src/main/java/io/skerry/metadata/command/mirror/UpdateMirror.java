@@ -12,17 +12,23 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.Optional;
 
 /// Replaces the configuration of a link if it still has the given revision.
-public record UpdateMirror(MirrorAccess access, long revision, MirrorConfig config)
+///
+/// @param partner the other side's configuration, if the caller presented it in a valid statement
+public record UpdateMirror(
+    MirrorAccess access, long revision, MirrorConfig config, Optional<MirrorConfig> partner)
     implements ClientCommand {
   /// Leaves room for later failovers, whatever epoch a service stores.
   private static final long MAX_SERVICE_EPOCH = Integer.MAX_VALUE;
+
+  public UpdateMirror(MirrorAccess access, long revision, MirrorConfig config) {
+    this(access, revision, config, Optional.empty());
+  }
 
   @Override
   public CommandProperties properties() {
@@ -43,7 +49,7 @@ public record UpdateMirror(MirrorAccess access, long revision, MirrorConfig conf
     }
     requireTransition(link);
     if (access.caller().isMirror()) {
-      requireAllowedForService(state, link);
+      requireAllowedForService(link);
     }
     if (!promoting) {
       MirrorRules.requireSingleSource(state.mirrors(link.namespace()), link.id(), config);
@@ -72,16 +78,11 @@ public record UpdateMirror(MirrorAccess access, long revision, MirrorConfig conf
     }
   }
 
-  private void requireAllowedForService(StateReader state, Mirror link) throws RejectedException {
-    if (config.role() == Role.PROMOTING || !config.principal().equals(link.config().principal())) {
-      throw notPermitted("Only an administrator can start a failover or assign a mirror");
-    }
+  private void requireAllowedForService(Mirror link) throws RejectedException {
     if (config.epoch() > Math.max(MAX_SERVICE_EPOCH, link.config().epoch())) {
       throw invalid("The epoch of the mirror is too large");
     }
-    if (config.role() != link.role() && config.role() != Role.PRIMARY) {
-      MirrorAccess.requireDemotable(state, link);
-    }
+    new ServiceTransitions(link, config, partner).check();
   }
 
   private Mirror.Promotion promotion(Mirror link) {
@@ -94,7 +95,9 @@ public record UpdateMirror(MirrorAccess access, long revision, MirrorConfig conf
         pending.equals(link.config().pendingRoleChange())
             ? link.promotion().demotionRequested()
             : pending.isPresent() && !access.caller().isMirror();
-    return new Mirror.Promotion(
-        link.promotion().promoted() && config.role() != Role.REPLICA, requested);
+    // A request authorizes one demotion, however long the service leaves it pending.
+    return config.role() == Role.REPLICA && link.role() != Role.REPLICA
+        ? Mirror.Promotion.NONE
+        : new Mirror.Promotion(link.promotion().promoted(), requested);
   }
 }

@@ -67,7 +67,8 @@ public record Mirror(
   /// The last report. Its paths and error are not for ordinary users.
   ///
   /// @param atMillis the leader's time of the report, or else of the link's creation
-  public record Status(Optional<MirrorReport> report, long atMillis) {}
+  /// @param service names the service that acquired the fence last; empty if another client did
+  public record Status(Optional<MirrorReport> report, long atMillis, String service) {}
 
   public static RowKey<Mirror> key(int namespace, int slot) {
     return new KeyBytes(8).int32(namespace).int32(slot).key(Table.MIRROR);

@@ -13,13 +13,15 @@ import java.nio.charset.StandardCharsets;
 /// @param sealingKey the X25519 key for secrets that are sent to it, in X.509 form and base64
 /// @param issuedMillis by the partner's clock
 /// @param digest identifies the statement's payload
+/// @param namespaces how many it has, with or without a link
 public record MirrorPartner(
     int namespace,
     String linkId,
     PartnerSite site,
     String sealingKey,
     long issuedMillis,
-    String digest)
+    String digest,
+    int namespaces)
     implements Row {
   public static RowKey<MirrorPartner> key(Mirror link) {
     return key(link.namespace(), link.id());

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
@@ -13,6 +14,7 @@ import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -24,11 +26,14 @@ import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.auth.Statements;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.mirror.MirrorConfigInfo;
 import io.skerry.proto.mirror.RecoveryPointInfo;
+import io.skerry.proto.mirror.StatementBody;
+import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
 import io.skerry.proto.rpc.ListMirrorsReply;
@@ -54,11 +59,16 @@ import java.util.Optional;
 
 /// gRPC handlers for mirror links. The calls that every round makes are not audited.
 public final class MirrorHandlers implements BindableService {
+  /// The purpose of a statement that contains a side's configuration.
+  private static final String ROLE = "role";
+
+  private final Statements statements;
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
 
   public MirrorHandlers(HandlerDependencies shared) {
+    this.statements = new Statements(shared);
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
@@ -111,7 +121,12 @@ public final class MirrorHandlers implements BindableService {
                 .setId(RequestId.newBuilder().setMirrorFence(request.getMirrorFence()))
                 .build());
     try {
-      return calls.read(side.replica(), view -> info(view, side.access()));
+      MirrorInfo info = calls.read(side.replica(), view -> info(view, side.access()));
+      return request.getSignRole()
+          ? info.toBuilder()
+              .setSignedRole(statements.sign(ROLE, statementSide(side), info.getConfig()))
+              .build()
+          : info;
     } catch (RpcException e) {
       if (e.code() == ErrorCode.NOT_FOUND) {
         // The local root group may lag behind the revocation that announces a link's deletion.
@@ -156,20 +171,39 @@ public final class MirrorHandlers implements BindableService {
     MirrorConfig config = config(request.getConfig());
     ClientCommand command =
         new RecordHandover(
-            mutations.nowNanos(), new UpdateMirror(side.access(), request.getRevision(), config));
+            mutations.nowNanos(),
+            new UpdateMirror(
+                side.access(), request.getRevision(), config, partnerRole(side, request)));
     return Audit.recordChange(
         "UpdateMirror " + side.describe() + describe(config), () -> apply(side, command));
   }
 
-  private MirrorInfo acquire(MirrorMutation request) {
-    Side side = resolve(request);
+  private Optional<MirrorConfig> partnerRole(Side side, UpdateMirrorRequest request) {
+    if (!request.hasPartnerRole()) {
+      return Optional.empty();
+    }
+    StatementBody body = Statements.verify(ROLE, statementSide(side), request.getPartnerRole());
+    try {
+      return Optional.of(config(MirrorConfigInfo.parseFrom(body.getPayload())));
+    } catch (InvalidProtocolBufferException e) {
+      throw RpcException.invalid("the partner's statement is malformed");
+    }
+  }
+
+  private Statements.Side statementSide(Side side) {
+    return calls.read(side.replica(), view -> Statements.Side.of(view, side.access().find(view)));
+  }
+
+  private MirrorInfo acquire(AcquireMirrorRequest request) {
+    Side side = resolve(request.getLink());
     if (hasPaired(side)
         && !MirrorAccess.mayUse(
             side.access().caller(), calls.read(side.replica(), side.access()::find))) {
       throw new RpcException(ErrorCode.FENCED, "the link is paired with another identity");
     }
     return Audit.recordChange(
-        "AcquireMirror " + side.describe(), () -> apply(side, new AcquireMirror(side.access())));
+        "AcquireMirror " + side.describe(),
+        () -> apply(side, new AcquireMirror(side.access(), request.getService())));
   }
 
   private RecoveryPointInfo createSnapshot(MirrorSnapshotRequest request) {
@@ -206,7 +240,7 @@ public final class MirrorHandlers implements BindableService {
     Side side = resolve(request);
     return Audit.recordChange(
         "DeleteMirror " + side.describe(),
-        () -> submit(side, new DeleteMirror(side.access())).toReply());
+        () -> submit(side, new DeleteMirror(side.access(), !hasPaired(side))).toReply());
   }
 
   private record Side(MirrorMutation request, GroupReplica replica, MirrorAccess access) {
@@ -286,6 +320,9 @@ public final class MirrorHandlers implements BindableService {
             .setHeld(link.fence().equals(fence))
             .setReport(
                 MirrorMessages.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
+            .setService(link.status().service())
+            .setPartnerNamespaces(
+                view.get(MirrorPartner.key(link)).map(MirrorPartner::namespaces).orElse(0))
             .setSilent(link.isSilent(now));
     link.snapshots()
         .recoveryPoint()

@@ -141,6 +141,7 @@ public final class PartnerHandlers implements BindableService {
         SiteStatement.newBuilder()
             .setSite(PartnerMessages.message(site()))
             .setSealingKey(statements.sealingKey())
+            .setNamespaces(resolver.snapshot().namespaces().size())
             .addAllHandovers(PartnerMessages.messages(found.handovers()))
             .build();
     var reply = DescribeSiteReply.newBuilder();
@@ -173,7 +174,8 @@ public final class PartnerHandlers implements BindableService {
             site,
             Base64.getEncoder().encodeToString(payload.getSealingKey().toByteArray()),
             body.getIssuedMillis(),
-            digest(body.getPayload()));
+            digest(body.getPayload()),
+            payload.getNamespaces());
     List<Handover> handovers = PartnerMessages.handovers(payload.getHandoversList());
     var command = new UpdatePartner(found.access(), trusted, partner, handovers);
     return Audit.recordChange(

@@ -111,14 +111,23 @@ class MirrorCommandsTest {
         config(role, epoch, link.config().principal(), link.config().request()));
   }
 
-  private void requestFailback(MirrorAccess access, String id) {
+  private Command ask(MirrorAccess access, Request.Kind kind, String id) {
     Mirror link = link(access);
-    var request = Optional.of(new Request(id, Request.Kind.FAILBACK, Request.State.PENDING, ""));
-    fixture.runOk(
-        new UpdateMirror(
-            access,
-            link.revision(),
-            config(link.role(), link.config().epoch(), link.config().principal(), request)));
+    var request = new Request(id, kind, Request.State.PENDING, "");
+    return new UpdateMirror(access, link.revision(), link.config().withRequest(request));
+  }
+
+  private void requestFailback(MirrorAccess access, String id) {
+    fixture.runOk(ask(access, Request.Kind.FAILBACK, id));
+  }
+
+  /// Makes the service present a statement of the partner's role.
+  private Command justified(MirrorConfig next, Role partner, long epoch) {
+    return new UpdateMirror(
+        SERVICE,
+        link(SERVICE).revision(),
+        next,
+        Optional.of(config(partner, epoch, "", Optional.empty())));
   }
 
   /// Uses a new session each time, as after an expiry.
@@ -254,7 +263,7 @@ class MirrorCommandsTest {
 
     fixture.runOk(new AcquireMirror(SERVICE));
     assertFails(NOT_PERMITTED, write(SERVICE));
-    requestFailback(SERVICE, "forged");
+    fixture.assertRejected(NOT_PERMITTED, ask(SERVICE, Request.Kind.FAILBACK, "forged"));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.REPLICA, 2));
     fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
     start(SECOND, Role.PRIMARY);
@@ -268,6 +277,55 @@ class MirrorCommandsTest {
     assertFails(READ_ONLY, write(SERVICE));
     fixture.runOk(assign(SERVICE, Role.REPLICA, 2));
     assertFalse(link(SERVICE).promotion().promoted());
+  }
+
+  @Test
+  void serviceOnlyReadsAtASourceUntilItsAdministratorAsks() {
+    start(SERVICE, Role.PRIMARY);
+    fixture.runOk(new CreateMirrorSnapshot(0, SERVICE, List.of()));
+    assertFails(NOT_PERMITTED, write(SERVICE));
+    assertFails(
+        NOT_PERMITTED,
+        request(SERVICE, new CreateSnapshot(0, SERVICE.caller(), NAMESPACE, new Name("s"))));
+    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, ask(SERVICE, Request.Kind.SWITCHOVER, "forged"));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 1));
+    requestFailback(OPERATOR, "other");
+    fixture.assertRejected(NOT_PERMITTED, ask(SERVICE, Request.Kind.SWITCHOVER, "other"));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 1));
+
+    fixture.runOk(ask(OPERATOR, Request.Kind.SWITCHOVER, "real"));
+    assertFails(NOT_PERMITTED, write(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.REPLICA, 2));
+    fixture.runOk(assign(SERVICE, Role.FROZEN, 1));
+    fixture.runOk(assign(SERVICE, Role.REPLICA, 2));
+    // The request is still pending when the role returns, but has been used.
+    fixture.runOk(justified(link(SERVICE).config().withRole(Role.PRIMARY, 3), Role.REPLICA, 3));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 3));
+  }
+
+  @Test
+  void promotionAndSupersessionNeedACurrentStatement() {
+    start(SERVICE, Role.REPLICA);
+    MirrorConfig promoted = link(SERVICE).config().withRole(Role.PRIMARY, 2);
+    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 1));
+    fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.PRIMARY, 2));
+    fixture.assertRejected(NOT_PERMITTED, justified(promoted, Role.PRIMARY, 2));
+    fixture.assertRejected(NOT_PERMITTED, justified(promoted, Role.REPLICA, 1));
+    fixture.runOk(justified(promoted, Role.REPLICA, 2));
+
+    MirrorConfig frozen = promoted.withRole(Role.PRIMARY, 3).withFrozen(FreezeReason.SUPERSEDED);
+    fixture.assertRejected(
+        NOT_PERMITTED, new UpdateMirror(SERVICE, link(SERVICE).revision(), frozen));
+    fixture.assertRejected(NOT_PERMITTED, justified(frozen, Role.PRIMARY, 1));
+    fixture.assertRejected(NOT_PERMITTED, justified(frozen, Role.REPLICA, 3));
+    fixture.runOk(justified(frozen, Role.PRIMARY, 3));
+    for (Role role : List.of(Role.PRIMARY, Role.FROZEN, Role.REPLICA)) {
+      fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, role, 3));
+    }
+    requestFailback(OPERATOR, "real");
+    fixture.runOk(assign(SERVICE, Role.REPLICA, 3));
   }
 
   @Test

@@ -40,11 +40,14 @@ abstract class LinkSubcommand extends Subcommand {
   @Override
   public final Integer call() throws IOException {
     AdminRunner.run(
-        context(), List.of(), admin -> exitCode = run(admin, select(admin.cluster().mirrors())));
+        context(),
+        List.of(),
+        admin -> exitCode = run(admin, select(admin.cluster().mirrors(), name, namespace)));
     return exitCode;
   }
 
-  private MirrorLink select(Mirrors mirrors) throws IOException {
+  static MirrorLink select(Mirrors mirrors, String name, Optional<String> namespace)
+      throws IOException {
     List<MirrorLink> sides =
         named(
             name,

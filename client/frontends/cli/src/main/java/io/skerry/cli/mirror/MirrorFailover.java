@@ -1,25 +1,30 @@
 package io.skerry.cli.mirror;
 
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.MirrorOperations;
+import io.skerry.mirror.ChangePreview;
+import io.skerry.mirror.SiteOperations;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Promotes a replica without its primary.
+/// Promotes replicas without their primary.
 @Command(
     name = "failover",
     header = "Make this cluster the primary after the other one is lost.",
     description =
-        "Returns the namespace to its recovery point and makes it writable. If the"
+        "Returns each namespace to its recovery point and makes it writable. If the"
             + " primary is reachable, use switchover, which loses nothing. Can be repeated after"
             + " an interruption.",
-    footer = {"  skerry mirror failover data", "  skerry mirror failover data --yes"})
-final class MirrorFailover extends LinkSubcommand {
+    footer = {
+      "  skerry mirror failover --all --dry-run",
+      "  skerry mirror failover --all",
+      "  skerry mirror failover data --yes"
+    })
+final class MirrorFailover extends RoleSubcommand {
   @Option(
       names = {"-y", "--yes"},
       description = "Do not ask for confirmation.")
@@ -30,29 +35,42 @@ final class MirrorFailover extends LinkSubcommand {
       description = "Also promote a side that was superseded or restored from a backup.")
   private boolean force;
 
-  @Override
-  int run(Skerry admin, MirrorLink link) throws IOException {
+  MirrorFailover() {
+    super(SiteOperations.Change.FAILOVER);
+  }
 
-    MirrorOperations operations = operations(admin, link);
-    if (!yes && operations.failoverMayLoseChanges()) {
-      confirm(
-          "/%s becomes writable without the other side's changes since the recovery point (%s)"
-              .formatted(link.namespace(), LinkText.recoveryPoint(link)));
+  @Override
+  int run(Skerry admin, List<MirrorLink> links) throws IOException {
+    ChangePreview preview = preview(admin, links, force);
+    if (isDryRun()) {
+      return printPreview(preview);
     }
-    MirrorOperations.Failover result = operations.failover(force);
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        "/%s is %s the primary, at epoch %d"
-            .formatted(link.namespace(), result.changed() ? "now" : "already", result.epoch()));
-    result.recoveryPoint().ifPresent(time -> lines.add("recovery point: " + LinkText.time(time)));
-    result
-        .safetySnapshot()
-        .ifPresent(
-            name -> lines.add("snapshot " + name + " keeps the files of an incomplete round"));
-    lines.add(
-        "keep clients away from the old primary; when it is back, run here: "
-            + "skerry mirror failback "
-            + link.name());
-    return done(String.join("\n", lines), Optional.of(result));
+    String other = links.getFirst().peer().siteName();
+    if (!yes
+        && preview.links().stream()
+            .anyMatch(it -> it.refusal().isEmpty() && it.loss().isPresent())) {
+      describe(preview).forEach(line -> terminal().note(terminal().sanitize(line)));
+      String consequence = "a failover omits the latest changes at " + other;
+      if (!terminal().isInteractive()) {
+        throw CommandException.of(consequence + "; confirm with --yes");
+      }
+      terminal().confirm(consequence + ".");
+    } else {
+      preview
+          .links()
+          .forEach(
+              link ->
+                  link.warnings()
+                      .forEach(
+                          it -> terminal().note(link.name() + ": " + terminal().sanitize(it))));
+      preview.warnings().forEach(terminal()::note);
+    }
+    int exitCode = perform(admin, links, Optional.empty(), force);
+    terminal()
+        .note(
+            ("when %s is back, run at both sites: skerry mirror failback %s; if it is lost, link a new"
+                    + " cluster with skerry mirror create --replace")
+                .formatted(other, selection()));
+    return exitCode;
   }
 }

@@ -57,6 +57,7 @@ final class MirrorStatus extends Subcommand {
     field(
         "last report",
         link.status().sinceReport().map(age -> LinkText.duration(age) + " ago").orElse("never"));
+    field("service", link.status().service());
     field("lag", LinkText.duration(report.lag()));
     field(
         "backlog", report.backlogFiles() + " files, " + Quantity.formatSize(report.backlogBytes()));
@@ -92,7 +93,8 @@ final class MirrorStatus extends Subcommand {
       return "skerry mirror resume " + link.name();
     }
     if (link.freezeReason().equals(Optional.of(MirrorConfig.FreezeReason.SUPERSEDED))) {
-      return "at the other cluster: skerry mirror failback " + link.name();
+      return "here and at %s: skerry mirror failback %s"
+          .formatted(link.peer().siteName(), link.name());
     }
     boolean absent = link.status().silent() || link.status().sinceReport().isEmpty();
     return absent ? "check that skerry mirror run is running and can reach this cluster" : "";

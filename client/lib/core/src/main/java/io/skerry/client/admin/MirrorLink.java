@@ -56,7 +56,14 @@ public record MirrorLink(
   ///   first report, the lag is the age of the link.
   /// @param sinceReport empty if the service has never reported
   /// @param silent whether a report is overdue
-  public record Status(MirrorReport report, Optional<Duration> sinceReport, boolean silent) {}
+  /// @param service the host and directory of the service that took the fence last; empty if none
+  /// @param partnerNamespaces how many namespaces the other cluster last had
+  public record Status(
+      MirrorReport report,
+      Optional<Duration> sinceReport,
+      boolean silent,
+      String service,
+      int partnerNamespaces) {}
 
   /// Summarizes the settings and the last report.
   public State state() {

@@ -34,20 +34,34 @@ public interface Mirrors {
   /// Stores the fields of `changed` that have `with` methods, if its revision is still current.
   ///
   /// Entering PROMOTING takes an administrator, whose client acquires the fence in the same step
-  /// and needs it to leave that role. A mirror identity cannot change the role or the files of a
-  /// [MirrorLink#promoted] side, except while a switchover or failback is pending that an
-  /// administrator has requested on that side. Changing the principal revokes the fence.
+  /// and needs it to leave that role. A mirror identity can demote a side only while a switchover
+  /// or failback is pending that an administrator has requested on that side. Changing the
+  /// principal revokes the fence.
   ///
   /// @throws SkerryException VERSION_CONFLICT if the revision is stale; NOT_PERMITTED if the change
   ///   of role is not allowed or the epoch decreases
   MirrorLink update(MirrorLink changed) throws SkerryException;
+
+  /// Like [#update(MirrorLink)], for the changes that a mirror identity must justify: freezing a
+  /// side whose partner was promoted, and promoting one whose partner has stepped down.
+  ///
+  /// @param partnerRole the result of [#stateRole] at the other side
+  MirrorLink update(MirrorLink changed, byte[] partnerRole) throws SkerryException;
+
+  /// Returns a side's role and epoch, signed by this cluster for the other side.
+  byte[] stateRole(String namespace, String id) throws SkerryException;
 
   /// Takes the fence for this client. No change by the previous holder commits afterwards, even if
   /// it was already sent. The fence does not expire. A mirror identity that has no link yet may
   /// [#get] and acquire a link whose ID it knows, and thereby becomes its principal.
   ///
   /// @throws SkerryException FENCED for a mirror identity while the side is PROMOTING
-  MirrorLink acquire(String namespace, String id) throws SkerryException;
+  default MirrorLink acquire(String namespace, String id) throws SkerryException {
+    return acquire(namespace, id, "");
+  }
+
+  /// Like [#acquire(String, String)], for a service that names itself to its standbys.
+  MirrorLink acquire(String namespace, String id, String service) throws SkerryException;
 
   /// Takes a snapshot that belongs to the link and, in the same step, does [#releaseSnapshots].
   /// Users can read it but not delete or rename it. Needs the fence.
@@ -77,6 +91,7 @@ public interface Mirrors {
 
   /// Deletes a side and its snapshots. The files stay, and the link no longer restricts writes.
   /// Revokes the side's mirror identity, unless that identity is the caller and is still pairing.
+  /// Once paired, a mirror identity can delete only a side of a two-way link.
   void delete(String namespace, String id) throws SkerryException;
 
   /// Creates a single-use token for a new mirror identity. For administrators only.

@@ -1,5 +1,6 @@
 package io.skerry.client.internal.admin;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorIdentity;
@@ -8,6 +9,8 @@ import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.mirror.SignedStatement;
+import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.EndMirrorPairingRequest;
@@ -22,6 +25,7 @@ import io.skerry.proto.rpc.ReportMirrorRequest;
 import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.RevokeMirrorIdentityRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
@@ -88,10 +92,23 @@ final class MirrorCalls implements Mirrors {
 
   @Override
   public MirrorLink update(MirrorLink changed) throws SkerryException {
-    var request =
-        UpdateMirrorRequest.newBuilder()
-            .setRevision(changed.revision())
-            .setConfig(MirrorMessages.message(changed.config()));
+    return update(changed, UpdateMirrorRequest.newBuilder());
+  }
+
+  @Override
+  public MirrorLink update(MirrorLink changed, byte[] partnerRole) throws SkerryException {
+    try {
+      return update(
+          changed,
+          UpdateMirrorRequest.newBuilder().setPartnerRole(SignedStatement.parseFrom(partnerRole)));
+    } catch (InvalidProtocolBufferException e) {
+      throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", "the statement is malformed", e);
+    }
+  }
+
+  private MirrorLink update(MirrorLink changed, UpdateMirrorRequest.Builder request)
+      throws SkerryException {
+    request.setRevision(changed.revision()).setConfig(MirrorMessages.message(changed.config()));
     return MirrorMapper.link(
         mutate(
             changed.namespace(),
@@ -101,9 +118,24 @@ final class MirrorCalls implements Mirrors {
   }
 
   @Override
-  public MirrorLink acquire(String namespace, String id) throws SkerryException {
+  public byte[] stateRole(String namespace, String id) throws SkerryException {
+    var request =
+        GetMirrorRequest.newBuilder().setNamespace(namespace).setLinkId(id).setSignRole(true);
+    return calls
+        .queryGroup(namespace, MirrorServiceGrpc.getGetMirrorMethod(), request.build())
+        .getSignedRole()
+        .toByteArray();
+  }
+
+  @Override
+  public MirrorLink acquire(String namespace, String id, String service) throws SkerryException {
+    var request = AcquireMirrorRequest.newBuilder().setService(service);
     return MirrorMapper.link(
-        mutate(namespace, id, MirrorServiceGrpc.getAcquireMirrorMethod(), it -> it));
+        mutate(
+            namespace,
+            id,
+            MirrorServiceGrpc.getAcquireMirrorMethod(),
+            it -> request.setLink(it).build()));
   }
 
   @Override

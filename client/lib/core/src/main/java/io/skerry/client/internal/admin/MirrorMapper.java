@@ -46,6 +46,8 @@ final class MirrorMapper {
         info.hasReportAgeMillis()
             ? Optional.of(Duration.ofMillis(info.getReportAgeMillis()))
             : Optional.empty(),
-        info.getSilent());
+        info.getSilent(),
+        info.getService(),
+        info.getPartnerNamespaces());
   }
 }

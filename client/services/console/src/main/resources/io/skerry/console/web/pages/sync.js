@@ -32,7 +32,7 @@ const backlog = (files, size) =>
   files ? html`${bytes(size)}<div class="muted small">${plural(files, 'file')}</div>` : none();
 
 function describeLink({ namespace, role, peer }) {
-  const other = `/${peer.namespace} at ${peer.address || peer.clusterId}`;
+  const other = `/${peer.namespace} at ${peer.site || peer.clusterId}`;
   return `/${namespace} (${role}) ${ARROWS[role] ?? '–'} ${other}`;
 }
 
