@@ -225,7 +225,8 @@ class MirrorCommandsTest {
     start(SECOND, Role.PRIMARY);
     fixture.assertRejected(NOT_PERMITTED, assign(SECOND, Role.FROZEN, 1));
     assertDone(write(SERVICE));
-    Stream.of(SECOND, OPERATOR, USER).forEach(it -> assertFails(READ_ONLY, write(it)));
+    assertFails(NOT_PERMITTED, write(SECOND));
+    Stream.of(OPERATOR, USER).forEach(it -> assertFails(READ_ONLY, write(it)));
     fixture.runOk(new DeleteMirror(OPERATOR));
     assertDone(write(USER));
     assertFails(FENCED, write(SERVICE));
@@ -275,7 +276,7 @@ class MirrorCommandsTest {
     assertDone(write(SERVICE));
     fixture.runOk(assign(SERVICE, Role.FROZEN, 2));
     assertFails(READ_ONLY, write(SERVICE));
-    fixture.runOk(assign(SERVICE, Role.REPLICA, 2));
+    fixture.runOk(assign(SERVICE, Role.REPLICA, 3));
     assertFalse(link(SERVICE).promotion().promoted());
   }
 
