@@ -13,7 +13,6 @@ import io.skerry.proto.stored.ImportedProviderAccountRow;
 import io.skerry.proto.stored.ProviderAccountRow;
 import io.skerry.proto.types.ProviderSettings;
 import java.time.Duration;
-import java.util.Set;
 
 /// Converts the rows of the identity provider and its accounts to and from protobuf.
 final class ProviderRows {
@@ -87,7 +86,7 @@ final class ProviderRows {
         .setIssuer(r.person().issuer())
         .setSubject(r.person().subject())
         .setStanding(r.standing().number())
-        .addAllNamespaces(r.namespaces())
+        .addAllSources(TokenRows.sourceRows(r.sources()))
         .build();
   }
 
@@ -96,7 +95,7 @@ final class ProviderRows {
         r.getUser(),
         new ProviderAccount.Person(r.getIssuer(), r.getSubject()),
         ProviderAccount.Standing.ofNumber(r.getStanding()),
-        Set.copyOf(r.getNamespacesList()));
+        TokenRows.sources(r.getSourcesList()));
   }
 
   static Row account(ProviderAccountRow r) {

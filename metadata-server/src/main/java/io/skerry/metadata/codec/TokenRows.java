@@ -24,6 +24,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.WorkloadClaims;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -62,15 +63,7 @@ final class TokenRows {
         .setCreatedBy(r.createdBy())
         .setHome(r.origin().home())
         .setLimited(r.origin().limited())
-        .addAllSources(
-            r.origin().sources().entrySet().stream()
-                .map(
-                    it ->
-                        CredentialSourceRow.newBuilder()
-                            .setNamespace(it.getKey())
-                            .setPartner(it.getValue())
-                            .build())
-                .toList())
+        .addAllSources(sourceRows(r.origin().sources()))
         .build();
   }
 
@@ -130,12 +123,27 @@ final class TokenRows {
         .build();
   }
 
+  static List<CredentialSourceRow> sourceRows(Map<Integer, String> sources) {
+    return sources.entrySet().stream()
+        .map(
+            it ->
+                CredentialSourceRow.newBuilder()
+                    .setNamespace(it.getKey())
+                    .setPartner(it.getValue())
+                    .build())
+        .toList();
+  }
+
+  static Map<Integer, String> sources(List<CredentialSourceRow> rows) {
+    Map<Integer, String> sources = new TreeMap<>();
+    rows.forEach(it -> sources.put(it.getNamespace(), it.getPartner()));
+    return sources;
+  }
+
   static CredentialTerms terms(CredentialTermsRow r) {
     TokenScope scope =
         new TokenScope(r.getReadOnly(), r.getNamespace(), r.getDirectory(), r.getPath());
-    Map<Integer, String> sources = new TreeMap<>();
-    r.getSourcesList().forEach(it -> sources.put(it.getNamespace(), it.getPartner()));
-    var origin = new CredentialOrigin(r.getHome(), r.getLimited(), sources);
+    var origin = new CredentialOrigin(r.getHome(), r.getLimited(), sources(r.getSourcesList()));
     return new CredentialTerms(r.getNote(), scope, r.getCreatedBy(), origin);
   }
 

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
@@ -71,6 +72,7 @@ public final class RootGroupSnapshot {
   private final List<Credential> gateways;
   private final Optional<IdentityProvider> provider;
   private final Map<String, ProviderAccount> providerAccounts = new HashMap<>();
+  private final Map<String, ImportedProviderAccount> importedProviderAccounts = new TreeMap<>();
   private final Map<String, List<Credential>> linksByNamespace = new HashMap<>();
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
@@ -167,6 +169,8 @@ public final class RootGroupSnapshot {
       credentials.put(row.id(), row);
       workloadsByUser.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row);
     }
+    all(state, ImportedProviderAccount.all())
+        .forEach(row -> importedProviderAccounts.put(row.user(), row));
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
   }
 
@@ -322,11 +326,20 @@ public final class RootGroupSnapshot {
     return List.copyOf(providerAccounts.values());
   }
 
+  public Optional<ImportedProviderAccount> importedProviderAccount(String user) {
+    return Optional.ofNullable(importedProviderAccounts.get(user));
+  }
+
+  public List<ImportedProviderAccount> importedProviderAccounts() {
+    return List.copyOf(importedProviderAccounts.values());
+  }
+
   /// Returns why a user's credentials with this role do not work at present, if they do not.
   public Optional<String> suspension(Role role, String user, long nowMillis) {
     return role.isUser()
         ? providerAccount(user)
             .flatMap(it -> ProviderAccounts.suspension(it, provider, role, nowMillis))
+            .or(() -> importedProviderAccount(user).flatMap(ImportedProviderAccount::suspension))
         : Optional.empty();
   }
 

@@ -246,6 +246,7 @@ public final class HealthCheck {
     List<HealthNotice> warnings = new ArrayList<>();
     protection.warning().ifPresent(warnings::add);
     external.providerWarning().get().ifPresent(warnings::add);
+    ImportedProviderReport.warning(snapshot, groups).ifPresent(warnings::add);
     if (groups.root().voters().size() == 1) {
       warnings.add(
           new HealthNotice(

@@ -88,7 +88,11 @@ public final class LinkMonitor {
     CompletableFuture<View> pending = replica.get().linearizableView();
     try {
       View view = pending.get(1, TimeUnit.SECONDS);
+      // The primary ends its links, and a target may not have been copied yet.
+      boolean receiving =
+          view.mirrors(namespace.id()).stream().anyMatch(it -> it.config().isReceiving());
       links.stream()
+          .filter(link -> !receiving || !link.origin().isImported())
           .filter(link -> LinkLocation.find(view.forHistory(), namespace.id(), link).isEmpty())
           .forEach(link -> missing.add(link.id()));
     } catch (ExecutionException | TimeoutException e) {

@@ -214,6 +214,12 @@ public final class KeyRing {
     return new WrappedKey(version, activeMasterKey(macs).wrap(secret));
   }
 
+  /// Wraps the secret of an S3 key from a mirror partner. May block on a key service.
+  public WrappedKey wrapS3Secret(String secret, List<Secret> macs, int version) {
+    return new WrappedKey(
+        version, activeMasterKey(macs).wrap(secret.getBytes(StandardCharsets.US_ASCII)));
+  }
+
   /// Returns the secret of an S3 key. May block on a key service.
   public String s3Secret(WrappedKey secret) {
     return new String(unwrap(secret.bytes()), StandardCharsets.US_ASCII);

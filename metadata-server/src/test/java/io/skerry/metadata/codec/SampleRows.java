@@ -138,7 +138,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /// Sample rows of every type, with boundary values.
 public final class SampleRows {
@@ -576,7 +575,7 @@ public final class SampleRows {
               "dave",
               new ProviderAccount.Person("https://id.example", "56"),
               ProviderAccount.Standing.BLOCKED,
-              Set.of(3, 4)),
+              Map.of(3, "b")),
           new RevocationHistory("dave", List.of(new RevocationHistory.Entry("00ff", 9))),
           new Credential(
               "2123456789abcdef",

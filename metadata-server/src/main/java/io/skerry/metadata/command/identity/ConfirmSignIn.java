@@ -3,9 +3,11 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -15,6 +17,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +48,8 @@ public record ConfirmSignIn(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     IdentityProvider provider = ProviderAccounts.requireProvider(state, providerCreatedAtMillis);
-    Optional<ProviderAccount> known = state.get(ProviderAccount.key(person));
+    Optional<ProviderAccount> known =
+        state.get(ProviderAccount.key(person)).or(() -> imported(state));
     ProviderAccount account = known.isPresent() ? known.get() : create(state, provider);
     if (account.user().isEmpty()) {
       throw notPermitted(
@@ -66,16 +70,35 @@ public record ConfirmSignIn(
         new ProviderAccount.Lease(lease.confirmedAtMillis(), lease.claimValues(), token));
     ProviderSettings.Mapping mapping = provider.settings().mapping();
     if (lease.claimValues().contains(mapping.admission())) {
-      var terms =
-          CredentialTerms.NONE.withDefaultNote(
-              CredentialRules.isValidNote(browser.note()) ? browser.note() : "");
-      Role role = mapping.role(lease.claimValues());
-      BrowserSessions.store(
-          state,
-          BrowserSessions.row(
-              role, account.user(), browser.hash(), terms, lease.confirmedAtMillis()));
+      startSession(state, account.user(), mapping.role(lease.claimValues()));
     }
     return Outcome.done();
+  }
+
+  private Optional<ProviderAccount> imported(Overlay state) {
+    return state.scanAll(ImportedProviderAccount.all()).stream()
+        .filter(it -> it.person().equals(person))
+        .findFirst()
+        .map(it -> ProviderAccounts.linked(it, lease.confirmedAtMillis()));
+  }
+
+  /// A user from a mirror partner gets the user role, in the mirrored namespaces only.
+  private void startSession(Overlay state, String user, Role mapped) {
+    Optional<ImportedProviderAccount> imported = state.get(ImportedProviderAccount.key(user));
+    imported
+        .filter(it -> it.standing() == ProviderAccount.Standing.NOT_ADMITTED)
+        .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.ADMITTED)));
+    var terms =
+        new CredentialTerms(
+            CredentialRules.isValidNote(browser.note()) ? browser.note() : "",
+            TokenScope.FULL,
+            "",
+            imported
+                .map(it -> CredentialOrigin.inherited(it.sources().keySet()))
+                .orElse(CredentialOrigin.LOCAL));
+    Role role = imported.isPresent() ? Role.USER : mapped;
+    BrowserSessions.store(
+        state, BrowserSessions.row(role, user, browser.hash(), terms, lease.confirmedAtMillis()));
   }
 
   private ProviderAccount create(Overlay state, IdentityProvider provider)

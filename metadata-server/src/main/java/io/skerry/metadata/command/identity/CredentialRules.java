@@ -1,19 +1,27 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Logic shared by the commands that create and revoke credentials.
 public final class CredentialRules {
@@ -88,6 +96,40 @@ public final class CredentialRules {
         state
             .get(Credential.key(CredentialKind.DEVICE, Role.USER, user, id))
             .orElseThrow(() -> RejectedException.notPermitted("This device was revoked")));
+  }
+
+  /// Records a deliberate revocation of a user's credentials for mirror partners. Local tokens and
+  /// sessions are too numerous; a partner drops them when they are no longer exported.
+  static void remember(Overlay state, String user, List<Credential> revoked, long nowMillis) {
+    List<Credential> lasting =
+        revoked.stream()
+            .filter(it -> it.role().isUser())
+            .filter(
+                it ->
+                    !it.origin().equals(CredentialOrigin.LOCAL)
+                        || (it.kind() != CredentialKind.TOKEN
+                            && it.kind() != CredentialKind.SESSION))
+            .toList();
+    if (!lasting.isEmpty()) {
+      state.put(history(state, user).with(lasting, nowMillis));
+    }
+  }
+
+  public static RevocationHistory history(StateReader state, String user) {
+    return state.get(RevocationHistory.key(user)).orElseGet(() -> RevocationHistory.empty(user));
+  }
+
+  /// Revokes a credential and what was created from it, here and at mirror partners.
+  static void revokeWithDependents(Overlay state, Credential credential, long nowMillis) {
+    var dependents = RevokeCredential.Dependents.of(state, credential);
+    Map<String, List<Credential>> byUser = new TreeMap<>();
+    for (Credential row :
+        Stream.concat(Stream.of(credential), dependents.credentials().stream()).toList()) {
+      revoke(state, row, nowMillis);
+      byUser.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row);
+    }
+    byUser.forEach((user, rows) -> remember(state, user, rows, nowMillis));
+    dependents.invitations().forEach(it -> state.delete(it.key()));
   }
 
   /// Revokes one credential, and deletes old revocations whose certificates have all expired.

@@ -10,7 +10,9 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
+import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Share;
@@ -52,6 +54,8 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
     ProviderAccounts.of(state, name)
         .map(it -> new ProviderAccount(it.person(), "", it.standing(), List.of(), it.lease()))
         .ifPresent(state::put);
+    state.delete(RevocationHistory.key(name));
+    state.delete(ImportedProviderAccount.key(name));
     state.scanAll(Activity.of(name)).forEach(row -> state.delete(row.key()));
     state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
     Grants.requireRemainingOwners(state, List.of(user));

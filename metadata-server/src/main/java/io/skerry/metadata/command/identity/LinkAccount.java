@@ -11,6 +11,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rules.permission.Caller;
@@ -48,6 +49,11 @@ public record LinkAccount(long nowMillis, Caller caller, String name, String sub
               + " depend on the provider");
     }
     Optional<ProviderAccount> current = ProviderAccounts.of(state, name);
+    Optional<ImportedProviderAccount> imported = state.get(ImportedProviderAccount.key(name));
+    imported.ifPresent(it -> state.put(it.with(ProviderAccount.Standing.ADMITTED)));
+    if (imported.isPresent() && current.isEmpty() && subject.isEmpty()) {
+      return Outcome.done();
+    }
     ProviderAccount.Person person = person(state, current);
     Optional<ProviderAccount> holder = state.get(ProviderAccount.key(person));
     if (holder.isPresent() && holder.get().user().equals(name)) {

@@ -4,6 +4,7 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rules.permission.Caller;
@@ -54,9 +55,13 @@ public final class ProviderAccounts {
     return reason.isEmpty() ? Optional.empty() : Optional.of(reason.formatted(account.user()));
   }
 
-  /// Stores an account, and gives its user the manual and the mapped groups.
+  /// Stores an account, and gives its user the manual and the mapped groups. The groups of an
+  /// imported user come from the mirror partner instead.
   static void put(Overlay state, ProviderAccount account) throws RejectedException {
     state.put(account);
+    if (state.get(ImportedProviderAccount.key(account.user())).isPresent()) {
+      return;
+    }
     List<String> mapped = account.mappedGroups(state.get(IdentityProvider.singletonKey()));
     List<Integer> gids =
         Stream.concat(
@@ -67,6 +72,16 @@ public final class ProviderAccounts {
         .get(User.key(account.user()))
         .filter(user -> !user.groups().equals(gids))
         .ifPresent(user -> state.put(user.withGroups(gids)));
+  }
+
+  /// Puts an imported user under this cluster's provider, with one lease in which to sign in.
+  static ProviderAccount linked(ImportedProviderAccount imported, long nowMillis) {
+    return new ProviderAccount(
+        imported.person(),
+        imported.user(),
+        imported.standing(),
+        List.of(),
+        new ProviderAccount.Lease(nowMillis, List.of(), ""));
   }
 
   /// Records what the provider said about a person.

@@ -85,10 +85,7 @@ public record RevokeCredential(
           "An administrator cannot revoke the device in use, which may be the last; run the command"
               + " on another administrator's device");
     }
-    Dependents dependents = Dependents.of(state, credential);
-    CredentialRules.revoke(state, credential, nowMillis);
-    dependents.credentials().forEach(it -> CredentialRules.revoke(state, it, nowMillis));
-    dependents.invitations().forEach(it -> state.delete(it.key()));
+    CredentialRules.revokeWithDependents(state, credential, nowMillis);
     return Outcome.done();
   }
 }

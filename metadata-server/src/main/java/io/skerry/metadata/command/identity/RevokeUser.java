@@ -9,6 +9,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
@@ -20,6 +21,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
+import java.util.List;
 
 /// Revokes all current certificates, join tokens and credentials of a user. The account and its
 /// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
@@ -56,8 +58,13 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
       }
     }
     for (CredentialKind kind : CredentialKind.values()) {
-      state.scanAll(Credential.of(kind, name)).forEach(row -> state.delete(row.key()));
+      List<Credential> revoked = state.scanAll(Credential.of(kind, name));
+      revoked.forEach(row -> state.delete(row.key()));
+      CredentialRules.remember(state, name, revoked, nowMillis);
     }
+    state
+        .get(ImportedProviderAccount.key(name))
+        .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.BLOCKED)));
     state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
     return Outcome.done(revokedAtMillis);
   }

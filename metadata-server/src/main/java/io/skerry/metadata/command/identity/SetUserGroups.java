@@ -7,6 +7,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -46,7 +47,7 @@ public record SetUserGroups(Caller caller, String name, List<String> groups)
             .orElseThrow(() -> notFound("No such user: " + name));
     List<Integer> gids = resolveGids(state, groups);
     Optional<ProviderAccount> account = ProviderAccounts.of(state, name);
-    if (account.isPresent()) {
+    if (account.isPresent() && state.get(ImportedProviderAccount.key(name)).isEmpty()) {
       ProviderAccounts.put(state, account.get().withManualGroups(gids));
     } else {
       state.put(user.withGroups(gids));

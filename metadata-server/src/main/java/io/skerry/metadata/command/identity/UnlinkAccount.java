@@ -9,6 +9,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.permission.Caller;
@@ -31,6 +32,11 @@ public record UnlinkAccount(long nowMillis, Caller caller, String name) implemen
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
+    if (state.get(ImportedProviderAccount.key(name)).isPresent()) {
+      state.delete(ImportedProviderAccount.key(name));
+      ProviderAccounts.of(state, name).ifPresent(it -> state.delete(it.key()));
+      return Outcome.done();
+    }
     ProviderAccount account =
         ProviderAccounts.of(state, name)
             .orElseThrow(() -> notFound("No account from the identity provider is named " + name));

@@ -7,28 +7,28 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /// What a mirror partner last reported about a user from its identity provider (ADR 0053). It has
 /// no lease, because a failover would otherwise lock everybody out a day later. Once this cluster's
 /// provider has confirmed the person, a [ProviderAccount] and its lease apply as well.
 ///
 /// @param standing `NOT_ADMITTED` also stands for a lease that has expired at the partner
-/// @param namespaces the IDs of those whose links carry the user; a sign-in is limited to them
+/// @param sources as in [CredentialOrigin]; a sign-in is limited to these namespaces
 public record ImportedProviderAccount(
     String user,
     ProviderAccount.Person person,
     ProviderAccount.Standing standing,
-    Set<Integer> namespaces)
+    Map<Integer, String> sources)
     implements Row {
   public ImportedProviderAccount {
-    namespaces = Collections.unmodifiableSortedSet(new TreeSet<>(namespaces));
+    sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));
   }
 
   public ImportedProviderAccount with(ProviderAccount.Standing changed) {
-    return new ImportedProviderAccount(user, person, changed, namespaces);
+    return new ImportedProviderAccount(user, person, changed, sources);
   }
 
   /// Returns why the user's credentials do not work at present, if they do not.

@@ -262,7 +262,10 @@ public final class RequestResolver {
     // A device or session without a row could not be listed or revoked.
     Optional<PresentedCredential> own = credential().filter(PresentedCredential::isPersonal);
     if (own.isPresent()
-        && find(rows -> rows.credential(own.get().kind(), own.get().id())).isEmpty()) {
+        && find(rows -> rows.credential(own.get().kind(), own.get().id()))
+            // A partner must not revive a local certificate by sending a row with its ID.
+            .filter(row -> !row.origin().limited() || own.get().namespaces().isPresent())
+            .isEmpty()) {
       throw own.get().isDevice()
           ? RevocationCheck.unknownDevice(identity())
           : new RpcException(ErrorCode.UNAUTHENTICATED, "the browser session has ended");

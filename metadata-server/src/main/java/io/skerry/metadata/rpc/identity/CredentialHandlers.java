@@ -419,7 +419,13 @@ public final class CredentialHandlers implements BindableService {
     if (row.kind() == CredentialKind.WORKLOAD) {
       info.setWorkload(workloadInfo(row));
     }
-    return info.setKind(WireEnum.CREDENTIAL_KIND.encode(row.kind()))
+    if (row.origin().limited()) {
+      resolver.snapshot().namespaces().stream()
+          .filter(it -> row.origin().covers(it.id()) && resolver.isInScope(it.name()))
+          .forEach(it -> info.addMirroredNamespaces(it.name()));
+    }
+    return info.setLimited(row.origin().limited())
+        .setKind(WireEnum.CREDENTIAL_KIND.encode(row.kind()))
         .setId(row.id())
         .setUser(row.name())
         .setRole(WireEnum.ROLE.encode(row.role()))

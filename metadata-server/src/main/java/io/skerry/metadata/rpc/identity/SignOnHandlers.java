@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.identity.ConfigureProvider;
 import io.skerry.metadata.command.identity.LinkAccount;
+import io.skerry.metadata.command.identity.LinkImportedAccounts;
 import io.skerry.metadata.command.identity.RemoveProvider;
 import io.skerry.metadata.command.identity.UnlinkAccount;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -142,6 +143,13 @@ public final class SignOnHandlers implements BindableService {
   }
 
   private LinkAccountReply link(LinkAccountRequest request) {
+    if (request.getImported()) {
+      change(
+          "LinkImportedAccounts",
+          request.getId(),
+          caller -> new LinkImportedAccounts(mutations.nowMillis(), caller));
+      return LinkAccountReply.getDefaultInstance();
+    }
     String user = RequestMapper.name(request.getUser()).value();
     RootGroupSnapshot before = resolver.snapshot();
     var person =

@@ -35,6 +35,9 @@ public enum NoticeCode implements DiagnosticCode {
   PROVIDER_FAILING(
       "Calls to the identity provider fail. Its accounts work until their leases end.",
       "Restore the provider, or correct its settings with `skerry sso configure`."),
+  PROVIDER_ACCOUNTS_UNCONFIRMED(
+      "This site became the primary, and no identity provider confirms the imported accounts. A person who leaves keeps access until revoked.",
+      "Configure the same provider with `skerry sso configure`, and run `skerry sso link --imported`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),
   DRAIN_PROGRESS("A storage node's replicas are being copied to other nodes.", "None."),

@@ -4,6 +4,7 @@ import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// Describes a credential without its secret.
@@ -18,6 +19,8 @@ import java.util.Optional;
 /// @param createdBy ID of the device from which it was created or invited; empty if unknown
 /// @param current whether the caller is authenticated with it
 /// @param workload present for a workload binding
+/// @param mirroredNamespaces present if it or its creator came from another site: the only
+///   namespaces in which it works
 public record CredentialStatus(
     CredentialKind kind,
     String id,
@@ -30,4 +33,5 @@ public record CredentialStatus(
     TokenScope scope,
     String createdBy,
     boolean current,
-    Optional<WorkloadStatus> workload) {}
+    Optional<WorkloadStatus> workload,
+    Optional<List<String>> mirroredNamespaces) {}

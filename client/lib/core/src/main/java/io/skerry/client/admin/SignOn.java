@@ -42,6 +42,12 @@ public interface SignOn {
   /// @return another user that had this subject, and is now revoked and local
   Optional<String> link(String user, String subject) throws SkerryException;
 
+  /// Makes the provider responsible for the users who came from a mirror partner with the same
+  /// provider. The credentials of each stop working unless the person signs in within one lease.
+  ///
+  /// @throws SkerryException NOT_FOUND if there are none
+  void linkImported() throws SkerryException;
+
   /// Makes a user local. It loses the mapped groups and its admin and operator credentials.
   void unlink(String user) throws SkerryException;
 }

@@ -70,10 +70,18 @@ public abstract class CredentialList extends Subcommand {
           it.created(),
           lastActive(it.lastActive()),
           devices ? it.role() : it.workload().map(w -> w.claims().subject()).orElse(expiry(it)),
-          it.scope().describe(),
+          scope(it),
           (it.note() + remark(it)).strip());
     }
     table.print(terminal());
+  }
+
+  private static String scope(CredentialStatus credential) {
+    return credential.scope().describe()
+        + credential
+            .mirroredNamespaces()
+            .map(it -> " (mirrored: " + String.join(", ", it) + ')')
+            .orElse("");
   }
 
   private static String remark(CredentialStatus credential) {

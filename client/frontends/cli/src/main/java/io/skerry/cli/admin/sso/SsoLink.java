@@ -1,11 +1,13 @@
 package io.skerry.cli.admin.sso;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ProviderAccount;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Links a user to a person at the identity provider.
@@ -24,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin sso link dave"
     })
 public final class SsoLink extends AdminCommand {
-  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
+  @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
   @Parameters(
@@ -34,8 +36,22 @@ public final class SsoLink extends AdminCommand {
       description = "The person's sub claim. Omit it to allow a revoked user again.")
   private String subject = "";
 
+  @Option(
+      names = "--imported",
+      description = "After a failover, link all users who came from the other site's provider.")
+  private boolean imported;
+
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    if (imported != name.isEmpty()) {
+      throw CommandException.usage("specify either a user or --imported");
+    }
+    if (imported) {
+      cluster.signOn().linkImported();
+      printLine(
+          "the provider now confirms the imported users; each must sign in at this site's console within one lease (see skerry user list)");
+      return;
+    }
     cluster
         .signOn()
         .link(name, subject)

@@ -183,7 +183,10 @@ final class CredentialCalls implements Credentials {
         ScopeMessages.scope(info.getScope()),
         info.getCreatedBy(),
         info.getCurrent(),
-        info.hasWorkload() ? Optional.of(workload(info.getWorkload())) : Optional.empty());
+        info.hasWorkload() ? Optional.of(workload(info.getWorkload())) : Optional.empty(),
+        info.getLimited()
+            ? Optional.of(List.copyOf(info.getMirroredNamespacesList()))
+            : Optional.empty());
   }
 
   private static WorkloadStatus workload(WorkloadInfo info) {

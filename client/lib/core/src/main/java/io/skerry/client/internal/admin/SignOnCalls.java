@@ -62,6 +62,13 @@ final class SignOnCalls implements SignOn {
   }
 
   @Override
+  public void linkImported() throws SkerryException {
+    calls.administer(
+        SignOnServiceGrpc.getLinkAccountMethod(),
+        id -> LinkAccountRequest.newBuilder().setId(id).setImported(true).build());
+  }
+
+  @Override
   public Optional<String> link(String user, String subject) throws SkerryException {
     var request = LinkAccountRequest.newBuilder().setUser(user).setSubject(subject);
     return nonEmpty(
