@@ -89,6 +89,7 @@ class JsonTest {
             TokenScope.FULL,
             "",
             false,
+            Optional.empty(),
             Optional.empty());
     for (Object secret :
         List.of(

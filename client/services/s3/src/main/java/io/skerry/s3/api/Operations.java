@@ -3,6 +3,9 @@ package io.skerry.s3.api;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Handover;
+import io.skerry.proto.types.NamespaceLocation;
+import io.skerry.proto.types.PartnerSite;
 import io.skerry.s3.auth.KeyCache;
 import io.skerry.s3.auth.KeyCache.Caller;
 import io.skerry.s3.auth.Signature;
@@ -13,6 +16,9 @@ import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Request;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Authenticates requests and runs their operations. Thread-safe.
 public final class Operations {
@@ -58,12 +64,40 @@ public final class Operations {
           throw S3Error.SERVICE_UNAVAILABLE.because(
               "The key's certificate was renewed. Try again.");
         }
+        if (e.errorCode() == ErrorCode.READ_ONLY) {
+          throw S3Error.ACCESS_DENIED.because(e.reason() + primaryEndpoint(call));
+        }
         if (e.errorCode() == ErrorCode.STALE && hasBecomeLink(request.bucket())) {
           throw S3Error.SERVICE_UNAVAILABLE.because("The bucket has been replaced. Try again.");
         }
         throw e;
       }
     }
+  }
+
+  /// Tells the writer of a mirror replica where to go. A redirect would not help, because the
+  /// signature covers the host.
+  private String primaryEndpoint(Call call) throws IOException {
+    String namespace =
+        buckets
+            .find(call.request().bucket())
+            .map(it -> it.directory().split("/", -1)[1])
+            .orElse(Gateway.NAMESPACE);
+    return call.caller().partners().locateNamespaces().namespaces().stream()
+        .filter(it -> it.namespace().equals(namespace))
+        .flatMap(Operations::possiblePrimaries)
+        .filter(site -> !site.s3Url().isEmpty())
+        .map(site -> "; the S3 endpoint of site " + site.name() + " is " + site.s3Url())
+        .collect(Collectors.joining());
+  }
+
+  private static Stream<PartnerSite> possiblePrimaries(NamespaceLocation location) {
+    Optional<String> promoted = location.lastHandover().map(Handover::to);
+    return location.partners().stream()
+        .filter(site -> promoted.equals(Optional.of(site.cluster())))
+        .findFirst()
+        .map(Stream::of)
+        .orElseGet(location.partners()::stream);
   }
 
   private boolean hasBecomeLink(String bucket) throws IOException {

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Partners;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.s3.Gateway.Login;
@@ -138,6 +139,10 @@ public final class KeyCache implements AutoCloseable {
     /// Returns the file API, which acts with the caller's key.
     public FileSystem files() {
       return entry.client().skerry().files();
+    }
+
+    public Partners partners() {
+      return entry.client().skerry().cluster().partners();
     }
 
     /// Returns the verifier for a signed body; empty for Signature Version 2.
