@@ -52,6 +52,7 @@ final class NamespaceRows {
         .setGroup(r.group())
         .setReplicas(r.policy().replicas())
         .setMinReplicas(r.policy().minReplicas())
+        .setMinSites(r.policy().minSites() > 1 ? r.policy().minSites() : 0)
         .setBlockBytes(r.policy().blockBytes())
         .setChunkBytes(r.policy().chunkBytes())
         .setInlineBytes(r.policy().inlineBytes())
@@ -100,7 +101,8 @@ final class NamespaceRows {
                         new ErasureScheme(r.getDataShards(), r.getParityShards()),
                         r.getErasureCodingAfterSeconds())),
             new SiteReplicas(r.getSitesList()),
-            r.getAsyncSitesList()),
+            r.getAsyncSitesList(),
+            Math.max(1, r.getMinSites())),
         r.getWrappedKey().toByteArray(),
         r.getKeyVersion(),
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),

@@ -309,7 +309,8 @@ final class RowDecoder {
         r.getNamespace(),
         r.getPg(),
         r.getEpoch(),
-        r.getWriteQuorum());
+        r.getWriteQuorum(),
+        r.getWriteSites());
   }
 
   private static Row missingReplica(MissingReplicaRow r) {
@@ -443,7 +444,8 @@ final class RowDecoder {
         new Node.Location(r.getSite(), r.getRack()),
         r.getAddress(),
         r.getJoinAddress(),
-        Peer.State.ofNumber(r.getState()));
+        Peer.State.ofNumber(r.getState()),
+        r.getTieBreaker());
   }
 
   private static Row userGroup(UserGroupRow r) {

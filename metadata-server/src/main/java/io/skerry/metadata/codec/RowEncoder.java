@@ -248,6 +248,7 @@ final class RowEncoder {
         .setEpoch(r.epoch())
         .setNamespace(r.namespace())
         .setWriteQuorum(r.writeQuorum())
+        .setWriteSites(r.writeSites())
         .build();
   }
 
@@ -460,6 +461,7 @@ final class RowEncoder {
         .setRack(r.location().rack())
         .setAddress(r.address())
         .setJoinAddress(r.joinAddress())
+        .setTieBreaker(r.tieBreaker())
         .setState(r.state().number())
         .build();
   }

@@ -14,7 +14,10 @@ import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.DataMovement;
@@ -35,8 +38,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Builds the cluster health report on the root group leader. Each problem states what is wrong,
@@ -130,6 +135,7 @@ public final class HealthCheck {
     ProtectionReport protection = protectionReport(snapshot, data);
     TieringReport tiering = TieringReport.of(snapshot, data, storeReports(), clock.millis());
     problems.addAll(tiering.problems());
+    List<HealthNotice> guarantees = addSiteGuarantees(snapshot, problems);
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     long missingReplicas = addMissingReplicas(repair, problems);
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
@@ -141,6 +147,7 @@ public final class HealthCheck {
         missingReplicas,
         inconsistent,
         Stream.of(
+                guarantees.stream(),
                 pauses.activities().stream(),
                 syncJobs.note().stream(),
                 mirrors.activities().stream(),
@@ -158,6 +165,29 @@ public final class HealthCheck {
         mirrors,
         protection.protection(),
         tiering.stores());
+  }
+
+  /// Returns the notices for the namespaces with `min-sites` that have no problem.
+  private List<HealthNotice> addSiteGuarantees(
+      RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    Set<String> up =
+        heartbeats.voters().stream()
+            .filter(heartbeats::isRunning)
+            .map(HeartbeatTracker.Voter::address)
+            .collect(Collectors.toSet());
+    List<HealthNotice> notices = new ArrayList<>();
+    for (var namespace : snapshot.namespaces()) {
+      Optional<GroupReplica> replica = groups.group(namespace.group());
+      if (namespace.policy().minSites() > 1 && replica.isPresent()) {
+        var voters =
+            new SiteGuarantee.Voters(List.of(groups.root().voters(), replica.get().voters()), up);
+        SiteGuarantee guarantee =
+            replica.get().readApplied(view -> SiteGuarantee.of(snapshot, view, namespace, voters));
+        guarantee.problem().ifPresent(problems::add);
+        guarantee.notice().ifPresent(notices::add);
+      }
+    }
+    return notices;
   }
 
   private static HealthStatus status(boolean available, List<HealthProblem> problems) {
@@ -471,9 +501,17 @@ public final class HealthCheck {
                 "placement groups are created as soon as enough nodes are up",
                 "ensure that at least %d storage node(s) are up".formatted(replicas)));
       }
-      writable &= placed && replicasOn(usable, sites) >= namespace.policy().minReplicas();
+      writable &= placed && hasWriteQuorum(snapshot, namespace.policy(), usable);
     }
     return writable;
+  }
+
+  private static boolean hasWriteQuorum(
+      RootGroupSnapshot snapshot, Namespace.Policy policy, List<Node> usable) {
+    ClusterMap map = new ClusterMap(snapshot.nodes(), snapshot.placementGroups());
+    return replicasOn(usable, policy.sites()) >= policy.minReplicas()
+        && usable.stream().map(it -> it.location().site()).distinct().count()
+            >= Placement.requiredSites(map, policy);
   }
 
   /// Returns how many replicas of one chunk the nodes can hold under the site constraint.

@@ -27,6 +27,7 @@ record SingleReplicaReport(List<Namespace> namespaces) {
     List<Namespace> written =
         namespaces.stream()
             .filter(it -> it.policy().replicas() > 1 && it.policy().minReplicas() == 1)
+            .filter(it -> it.policy().minSites() == 1)
             .toList();
     if (!written.isEmpty()) {
       String verb = written.size() == 1 ? "acknowledges" : "acknowledge";

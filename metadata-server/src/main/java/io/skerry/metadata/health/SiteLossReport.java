@@ -65,7 +65,7 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
                         + " would stop "
                         + what
                         + ": no majority of voters would remain; spread the voters over three"
-                        + " sites, or keep a mirror (skerry mirror)"));
+                        + " sites (skerry join --tie-breaker), or keep a mirror (skerry mirror)"));
   }
 
   private Optional<HealthNotice> writeWarning(String site) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,12 +16,16 @@ import org.slf4j.event.Level;
 
 /// Transfers leadership away from a server that is leaving or has a full or corrupt disk, clock
 /// skew or a failed link, provided that a better candidate exists. Also moves leadership to a
-/// group's preferred leader site.
+/// group's preferred leader site, and away from a tie-breaker.
 public final class LeaderEligibility {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderEligibility.class);
 
   /// Minimum interval between transfers, which gives the new leader time to stabilize.
   private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofSeconds(10);
+
+  /// Interval between a tie-breaker's attempts. One that fails stalls writes for an election
+  /// timeout.
+  private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
 
   /// Initial interval between transfers made only for site preference. It doubles each time,
   /// because a transfer to a lagging server stalls writes for an election timeout.
@@ -29,6 +34,7 @@ public final class LeaderEligibility {
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
 
   private final String self;
+  private final boolean tieBreaker;
   private final PreferredLeaderSites preferredSites;
   private final Map<Integer, Transfer> lastTransfers = new HashMap<>();
 
@@ -36,8 +42,10 @@ public final class LeaderEligibility {
   private record Transfer(long nanos, int attempts) {}
 
   /// @param self address of this server
-  public LeaderEligibility(String self, PreferredLeaderSites preferredSites) {
+  /// @param tieBreaker whether this server must not stay leader
+  public LeaderEligibility(String self, boolean tieBreaker, PreferredLeaderSites preferredSites) {
     this.self = self;
+    this.tieBreaker = tieBreaker;
     this.preferredSites = preferredSites;
   }
 
@@ -64,6 +72,7 @@ public final class LeaderEligibility {
             .filter(
                 voter ->
                     !voter.peer().isActive()
+                        || voter.peer().tieBreaker()
                         || voter
                             .report()
                             .filter(report -> ineligible(report, referenceSkew))
@@ -95,6 +104,10 @@ public final class LeaderEligibility {
       if (!replica.isLeader()) {
         continue;
       }
+      if (tieBreaker) {
+        handOver(replica, replicas.getFirst().leaderAddress(), ineligible);
+        continue;
+      }
       Set<String> preferred = preferredSites.servers(replica.group());
       boolean selfIneligible = ineligible.contains(self);
       long now = System.nanoTime();
@@ -120,6 +133,43 @@ public final class LeaderEligibility {
         var _ = replica.leadership().transferTo(target.get());
       }
     }
+  }
+
+  private void handOver(GroupReplica replica, Optional<String> rootLeader, Set<String> ineligible) {
+    long now = System.nanoTime();
+    Transfer previous = lastTransfers.get(replica.group());
+    if (previous != null && now - previous.nanos() < HANDOVER_INTERVAL.toNanos()) {
+      return;
+    }
+    List<String> others =
+        replica.reachableVoters().stream().filter(it -> !it.equals(self)).toList();
+    // A target that did not take over is probably lagging, so the next attempt tries another.
+    int attempts =
+        previous != null && now - previous.nanos() < MIN_TRANSFER_INTERVAL.toNanos()
+            ? previous.attempts()
+            : 0;
+    List<String> targets = handoverOrder(others, rootLeader, ineligible);
+    if (!targets.isEmpty()) {
+      String target = targets.get(attempts % targets.size());
+      lastTransfers.put(replica.group(), new Transfer(now, attempts + 1));
+      LOG.atInfo()
+          .addKeyValue("group", replica.group())
+          .addKeyValue("to", target)
+          .log("transferring leadership: this server is a tie-breaker");
+      var _ = replica.leadership().transferTo(target);
+    }
+  }
+
+  /// Orders the successors of a tie-breaker, best first. Even an ineligible one is better than a
+  /// leader at the third site, which would keep two sites that cannot reach each other both up. The
+  /// root group's leader is preferred, so that all groups end up on the same side of such a split.
+  static List<String> handoverOrder(
+      List<String> voters, Optional<String> rootLeader, Set<String> ineligible) {
+    return voters.stream()
+        .sorted(
+            Comparator.<String, Boolean>comparing(ineligible::contains)
+                .thenComparing(it -> !rootLeader.equals(Optional.of(it))))
+        .toList();
   }
 
   /// Transfers leadership when no eligibility information is available. The target is random, so

@@ -17,8 +17,9 @@ import java.util.TreeSet;
 ///
 /// Considers the groups that match the policy's sites and replica count or, if there are none, have
 /// more replicas. Prefers the groups with the most usable members (up and with free space; at least
-/// `minReplicas`), then those that span the most sites. A seed breaks ties. Avoided and draining
-/// nodes count as down unless no group would qualify. Nodes at asynchronous sites are never usable.
+/// `minReplicas`, at [#requiredSites] sites), then those that span the most sites. A seed breaks
+/// ties. Avoided and draining nodes count as down unless no group would qualify. Nodes at
+/// asynchronous sites are never usable.
 public final class Placement {
   private Placement() {}
 
@@ -34,6 +35,35 @@ public final class Placement {
     List<PlacementGroup> best =
         best(map, policy, usableSites(map, policy, Optional.of(avoidNodes)));
     return best.isEmpty() ? best(map, policy, usableSites(map, policy, Optional.empty())) : best;
+  }
+
+  /// Returns the number of sites at which a new chunk must be durable: the policy's, or as many as
+  /// the members of a placement group that are up can span (ADR 0054). Only a committed change of
+  /// the map lowers it. A site that is full, or that a client cannot reach, is still required.
+  public static int requiredSites(ClusterMap map, Namespace.Policy policy) {
+    if (policy.minSites() == 1) {
+      return 1;
+    }
+    SortedMap<Integer, String> up = new TreeMap<>();
+    map.nodes().stream()
+        .filter(node -> node.up() && !policy.isAsync(node))
+        .forEach(node -> up.put(node.id(), node.location().site()));
+    int most = 1;
+    for (PlacementGroup group : matching(map.groups(), policy)) {
+      List<String> sites = writerSites(group, up);
+      if (sites.size() >= policy.minReplicas()) {
+        most = Math.max(most, new TreeSet<>(sites).size());
+      }
+      if (most >= policy.minSites()) {
+        return policy.minSites();
+      }
+    }
+    return most;
+  }
+
+  /// Returns the site of each writer that is among the given nodes.
+  private static List<String> writerSites(PlacementGroup group, SortedMap<Integer, String> sites) {
+    return group.writers().stream().filter(sites::containsKey).map(sites::get).toList();
   }
 
   /// Returns whether there would be a candidate if all nodes were up.
@@ -54,7 +84,11 @@ public final class Placement {
       ClusterMap map, Namespace.Policy policy, SortedMap<Integer, String> sites) {
     List<PlacementGroup> best = new ArrayList<>();
     long bestScore = -1;
+    int required = requiredSites(map, policy);
     for (PlacementGroup group : matching(map.groups(), policy)) {
+      if (required > 1 && new TreeSet<>(writerSites(group, sites)).size() < required) {
+        continue;
+      }
       long score = score(group, policy, sites);
       if (score > bestScore) {
         best.clear();

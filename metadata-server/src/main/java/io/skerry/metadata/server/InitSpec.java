@@ -38,7 +38,8 @@ record InitSpec(
       @Key int port,
       @Key int joinPort,
       @Key int statusPort,
-      @Key Path directory) {
+      @Key Path directory,
+      @Key(defaultValue = "false") boolean tieBreaker) {
     Server {
       directory = directory.normalize();
     }

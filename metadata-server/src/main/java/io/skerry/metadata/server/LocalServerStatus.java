@@ -43,7 +43,8 @@ record LocalServerStatus(
         config.rack(),
         address(),
         config.joinAdvertise().toString(),
-        config.learner());
+        config.learner(),
+        config.tieBreaker());
   }
 
   @Override

@@ -461,7 +461,9 @@ public final class MetadataServer implements AutoCloseable {
         state.heartbeats(),
         leaderClock,
         new LeaderEligibility(
-            self.address(), new PreferredLeaderSites(state.rootCache(), state.peers())),
+            self.address(),
+            config.tieBreaker(),
+            new PreferredLeaderSites(state.rootCache(), state.peers())),
         new LeaderHeartbeat(
             self.heartbeatIdentity(),
             to -> transport.peer(config.dialAddress(to)),
@@ -686,7 +688,8 @@ public final class MetadataServer implements AutoCloseable {
                         : new Node.Location("", ""),
                     voter.address().toString(),
                     voter.joinAddress().toString(),
-                    Peer.State.SERVING))
+                    Peer.State.SERVING,
+                    voter.node().equals(config.node()) && config.tieBreaker()))
         .toList();
   }
 }

@@ -96,6 +96,7 @@ final class ServerDirectories {
     values.put("node", server.node());
     values.put("site", server.site());
     values.put("rack", server.rack());
+    values.put("tieBreaker", server.tieBreaker());
     values.put("listen", new HostPort(bind, server.port()));
     values.put("advertise", new HostPort(server.host(), server.port()));
     values.put("joinListen", new HostPort(bind, server.joinPort()));

@@ -204,7 +204,8 @@ public final class SampleRows {
           new Node.Location("b", "r2"),
           "127.0.0.1:9404",
           "127.0.0.1:9504",
-          Peer.State.LEAVING);
+          Peer.State.LEAVING,
+          true);
 
   static final Lock LOCK =
       new Lock(
@@ -334,7 +335,18 @@ public final class SampleRows {
           CHUNK_ROW,
           ERASURE_CODED_CHUNK,
           SHARD,
-          new Allocation(77, CHUNK, 3, 21, 2),
+          new Allocation(77, CHUNK, 3, 21, 2, 3, 2),
+          new Namespace(
+                  9,
+                  "stretched",
+                  0,
+                  0,
+                  0700,
+                  1,
+                  new Namespace.Policy(4, 2, 4_096, 1 << 20),
+                  new byte[] {7},
+                  1)
+              .withMinSites(2),
           new MissingReplica(4, 21, CHUNK),
           new MissingReplica(4, 21, CHUNK, true, 9),
           new MissingReplica(4, 21, CHUNK, true, 9).withRejectedSource(2),
@@ -469,7 +481,8 @@ public final class SampleRows {
                   Compression.ZSTD,
                   Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), 3_600)),
                   SiteReplicas.ANYWHERE,
-                  List.of()),
+                  List.of(),
+                  1),
               new byte[] {7},
               1,
               new Namespace.Quota(1L << 41, 5_000_000),
@@ -523,7 +536,8 @@ public final class SampleRows {
                       Compression.NONE,
                       Optional.empty(),
                       SiteReplicas.parse("a=2,b=1"),
-                      List.of("b")),
+                      List.of("b"),
+                      1),
                   new byte[] {7},
                   1)
               .withRoles(

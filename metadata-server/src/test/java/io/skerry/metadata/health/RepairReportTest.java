@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// Tests the health reports about repair. Nodes 1 and 2 are full members; node 3 is leaving.
@@ -98,11 +99,12 @@ class RepairReportTest {
   @Test
   void chunkReliesOnLeavingMemberOnlyToReachMinReplicas() {
     PlacementGroup group = group(1, State.MOVING, State.FULL, State.SURPLUS);
-    assertTrue(group.reliesOnLeaving(List.of(1, 3), 2));
-    assertTrue(group.reliesOnLeaving(List.of(1, 2, 3), 3));
-    assertFalse(group.reliesOnLeaving(List.of(1, 2, 3), 2), "enough replicas remain");
+    assertTrue(group.reliesOnLeaving(quorum(List.of(1, 3), 2)));
+    assertTrue(group.reliesOnLeaving(quorum(List.of(1, 2, 3), 3)));
+    assertFalse(group.reliesOnLeaving(quorum(List.of(1, 2, 3), 2)), "enough replicas remain");
     assertFalse(
-        group.reliesOnLeaving(List.of(3, 5), 2), "too few replicas even with the leaving member");
+        group.reliesOnLeaving(quorum(List.of(3, 5), 2)),
+        "too few replicas even with the leaving member");
   }
 
   @Test
@@ -281,5 +283,9 @@ class RepairReportTest {
     assertEquals(
         List.of(Subject.storageNode("s1")), problems.stream().map(HealthProblem::subject).toList());
     assertEquals(ProblemCode.REPLICAS_UNVERIFIED, problems.getFirst().code());
+  }
+
+  private static Predicate<List<Integer>> quorum(List<Integer> stored, int minReplicas) {
+    return members -> members.stream().filter(stored::contains).count() >= minReplicas;
   }
 }

@@ -35,6 +35,17 @@ class PreferredLeaderSitesTest {
   }
 
   @Test
+  void tieBreakerPrefersTheRootLeaderAndAcceptsAnyVoter() {
+    List<String> others = List.of("a:1", "b:1", "d:1");
+    assertEquals(
+        List.of("d:1", "b:1", "a:1"),
+        LeaderEligibility.handoverOrder(others, Optional.of("d:1"), Set.of("a:1")));
+    assertEquals(
+        List.of("a:1", "b:1", "d:1"),
+        LeaderEligibility.handoverOrder(others, Optional.of("d:1"), Set.of("d:1")));
+  }
+
+  @Test
   void failedTransfersBackOffExponentially() {
     assertEquals(Duration.ofSeconds(20), LeaderEligibility.preferredSiteBackoff(1));
     assertEquals(Duration.ofSeconds(80), LeaderEligibility.preferredSiteBackoff(3));

@@ -74,7 +74,7 @@ class ShowCommandsTest {
     text("namespace create tuned");
     String defaults = settings("tuned");
     String changed =
-        "replicas=3 min-replicas=1 sites=anywhere async-sites=none cache-sites=none"
+        "replicas=3 min-replicas=1 min-sites=1 sites=anywhere async-sites=none cache-sites=none"
             + " erasure-coding=rs-6-3 erasure-coding-after=90m store=none keep-local=forever"
             + " compression=none inline-threshold=1025 trash=7d quota-bytes=1536M quota-inodes=99"
             + " snapshots-hourly=0 snapshots-daily=0 snapshots-weekly=0 versions=5"

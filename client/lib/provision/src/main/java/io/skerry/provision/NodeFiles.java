@@ -52,9 +52,9 @@ public final class NodeFiles {
   /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.
   ///
   /// @param masterKey path of the master key file; read only by metadata servers
-  /// @param learner whether a metadata server joins as a learner
+  /// @param raftRole read only by metadata servers
   public static void writeServer(
-      Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
+      Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, RaftRole raftRole)
       throws IOException {
     Path conf = dir.resolve("conf.new");
     Files.createDirectories(conf);
@@ -80,7 +80,8 @@ public final class NodeFiles {
       values.put("joinListen", addresses.joinListen());
       values.put("joinAdvertise", addresses.join());
       values.put("masterKey", masterKey);
-      values.put("learner", learner);
+      values.put("learner", raftRole == RaftRole.LEARNER);
+      values.put("tieBreaker", raftRole == RaftRole.TIE_BREAKER);
     } else {
       values.put("metadataServers", identity.metadataServers());
     }

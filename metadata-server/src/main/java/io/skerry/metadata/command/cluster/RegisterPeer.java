@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Registers a metadata server as a desired member of every metadata group. Registering again with
-/// the same name and address updates the location and join address.
+/// the same name and address updates the other fields, except for `learner`.
 ///
 /// The name and address of a removed server cannot be reused. A deposed leader that is unaware of
 /// its successor still counts responses from that address, so they must never come from a server
@@ -25,7 +25,12 @@ import java.util.Optional;
 ///
 /// @param learner whether a new server joins as a learner
 public record RegisterPeer(
-    String name, Node.Location location, String address, String joinAddress, boolean learner)
+    String name,
+    Node.Location location,
+    String address,
+    String joinAddress,
+    boolean learner,
+    boolean tieBreaker)
     implements Command {
   /// Limited because a leader replicates its log to every server.
   static final int MAX_PEERS = 64;
@@ -38,7 +43,8 @@ public record RegisterPeer(
     Optional<Peer> existing = state.get(Peer.key(name));
     if (existing.isPresent()) {
       requireSameServer(existing.get());
-      Peer updated = new Peer(name, location, address, joinAddress, existing.get().state());
+      Peer updated =
+          new Peer(name, location, address, joinAddress, existing.get().state(), tieBreaker);
       if (!updated.equals(existing.get())) {
         state.put(updated);
       }
@@ -46,7 +52,7 @@ public record RegisterPeer(
     }
     requireCanJoin(state, all);
     Peer.State desiredState = learner ? Peer.State.LEARNING : Peer.State.SERVING;
-    state.put(new Peer(name, location, address, joinAddress, desiredState));
+    state.put(new Peer(name, location, address, joinAddress, desiredState, tieBreaker));
     MapVersions.bump(state);
     return Outcome.done();
   }

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.rules.cluster.BackupSites;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
+import io.skerry.metadata.rules.cluster.MinSitesRules;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -73,6 +74,11 @@ final class SettingsChange {
       requireEncodable(updated.policy(), scheme.get());
     }
     SiteRules.requireCompatiblePolicy(state, updated.policy());
+    if (updated.policy().minSites() > 1
+        && (changes.contains(NamespaceSetting.MIN_SITES)
+            || changes.contains(NamespaceSetting.VOTERS))) {
+      MinSitesRules.requireServers(state, updated);
+    }
     BackupSites.requireCompatible(state, updated);
     state.put(updated);
   }
@@ -135,6 +141,11 @@ final class SettingsChange {
       throw invalid(
           "Site %s has no voting metadata server; voters are at: %s"
               .formatted(site, String.join(", ", sites)));
+    }
+    if (voters.stream()
+        .filter(it -> it.location().site().equals(site))
+        .allMatch(Peer::tieBreaker)) {
+      throw invalid("Site " + site + " has only a tie-breaker, which never stays leader");
     }
   }
 

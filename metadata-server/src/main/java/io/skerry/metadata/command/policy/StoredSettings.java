@@ -12,6 +12,7 @@ import static io.skerry.proto.settings.NamespaceSetting.KEEP_LOCAL;
 import static io.skerry.proto.settings.NamespaceSetting.LEADER_SITE;
 import static io.skerry.proto.settings.NamespaceSetting.LINKS;
 import static io.skerry.proto.settings.NamespaceSetting.MIN_REPLICAS;
+import static io.skerry.proto.settings.NamespaceSetting.MIN_SITES;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_INODES;
 import static io.skerry.proto.settings.NamespaceSetting.REPLICAS;
@@ -47,6 +48,7 @@ public final class StoredSettings {
     Optional<ErasureRule> erasure = policy.erasureRule();
     return NamespaceSettings.of(REPLICAS, policy.replicas())
         .with(MIN_REPLICAS, policy.minReplicas())
+        .with(MIN_SITES, policy.minSites())
         .with(SITES, policy.sites())
         .with(ASYNC_SITES, policy.asyncSites())
         .with(CACHE_SITES, row.cacheSites())
@@ -85,6 +87,7 @@ public final class StoredSettings {
             : row.withSites(settings.get(SITES), settings.get(MIN_REPLICAS));
     long erasureAge = settings.get(ERASURE_CODING_AFTER).toSeconds();
     return replicated
+        .withMinSites(settings.get(MIN_SITES))
         .withAsyncSites(settings.get(ASYNC_SITES))
         .withCacheSites(settings.get(CACHE_SITES))
         .withErasureRule(settings.get(ERASURE_CODING).map(it -> new ErasureRule(it, erasureAge)))

@@ -2,6 +2,7 @@ package io.skerry.metadata.maintenance.repair;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
@@ -15,11 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds the chunks of a namespace that have not reached a site. It reads only replicated rows, so
-/// the results do not depend on which server is the leader.
+/// Finds the chunks of a namespace that have not reached a site, or that only it stores. It reads
+/// only replicated rows, so the results do not depend on which server is the leader.
 ///
 /// @param state the namespace's metadata group
 public record SiteBacklog(StateReader state, Namespace namespace, String site) {
+  /// Limit on the missing replicas that are examined in a placement group.
+  private static final int MAX_EXAMINED = 2_000;
+
   /// The chunks of which the site has no replica.
   ///
   /// @param oldestMillis commit time of the oldest; `Long.MAX_VALUE` if there is none
@@ -76,6 +80,61 @@ public record SiteBacklog(StateReader state, Namespace namespace, String site) {
         && state.counter(Counter.Kind.ERASURE_CODED_BYTES, namespace.id()) == 0
         && groups.stream()
             .allMatch(group -> members(group).anyMatch(it -> isComplete(group, it, generation)));
+  }
+
+  /// Returns whether the loss of the site might lose committed chunks, because the other sites do
+  /// not have them yet. Errs toward true.
+  public boolean hasExclusiveChunks() {
+    Namespace.Policy policy = namespace.policy();
+    boolean coded = state.counter(Counter.Kind.ERASURE_CODED_BYTES, namespace.id()) > 0;
+    if (coded && policy.sites().isUnconstrained()) {
+      return true;
+    }
+    // A constrained stripe survives the loss of a site if its shards elsewhere are complete.
+    return state.scanAll(PlacementGroup.all()).stream()
+        .filter(group -> group.dataSites().equals(policy.sites()))
+        .filter(
+            group ->
+                group.isStriped()
+                    ? coded && !group.sites().allows(site)
+                    : group.replicas() >= policy.replicas())
+        .anyMatch(group -> state.total(group.id()).chunks() > 0 && hasExclusiveChunks(group));
+  }
+
+  private boolean hasExclusiveChunks(PlacementGroup group) {
+    List<Member> others =
+        group.members().stream()
+            .filter(
+                it ->
+                    state
+                        .get(Node.key(it.node()))
+                        .filter(node -> !node.isRemoved() && !isAtSite(node))
+                        .isPresent())
+            .filter(it -> !ErasureCodedChunks.mayLackChunks(state, group.id(), it.node()))
+            .toList();
+    // A member that is being replaced has the old chunks, and its successor lists the new ones.
+    boolean handingOver =
+        others.stream()
+            .anyMatch(
+                it -> (it.state() == State.MOVING || it.state() == State.LEAVING) && isUp(it));
+    Optional<Member> best =
+        others.stream()
+            .filter(it -> isListed(group, it) || (handingOver && it.acceptsWrites()))
+            .min(Comparator.comparingLong(it -> missing(group, it)));
+    if (best.isEmpty() || missing(group, best.get()) > MAX_EXAMINED) {
+      return true;
+    }
+    return missing(group, best.get()) > 0
+        && state.scan(MissingReplica.of(best.get().node(), group.id()), MAX_EXAMINED).stream()
+            .flatMap(row -> chunkOf(row).stream())
+            .anyMatch(chunk -> others.stream().noneMatch(member -> stores(group, member, chunk)));
+  }
+
+  private long missing(PlacementGroup group, Member member) {
+    return state
+        .get(MemberBacklog.key(member.node(), group.id()))
+        .map(MemberBacklog::missing)
+        .orElse(0L);
   }
 
   private boolean isComplete(PlacementGroup group, Member member, long generation) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A set of storage nodes that store the same chunks. The placement groups of a stripe each store
@@ -138,11 +139,12 @@ public record PlacementGroup(
         .toList();
   }
 
-  /// Returns whether a chunk stored on these nodes reaches the write quorum only by counting
-  /// members that are being replaced.
-  public boolean reliesOnLeaving(List<Integer> stored, int minReplicas) {
-    return writers().stream().filter(stored::contains).count() < minReplicas
-        && holders().stream().filter(stored::contains).count() >= minReplicas;
+  /// Returns whether a chunk reaches the write quorum only by counting members that are being
+  /// replaced.
+  ///
+  /// @param isQuorum whether the chunk's replicas on the given members suffice
+  public boolean reliesOnLeaving(Predicate<List<Integer>> isQuorum) {
+    return !isQuorum.test(writers()) && isQuorum.test(holders());
   }
 
   /// Returns the members expected to store a chunk written in the given epoch, ignoring recorded

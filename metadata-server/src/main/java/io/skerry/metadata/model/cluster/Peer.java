@@ -15,9 +15,21 @@ import java.nio.charset.StandardCharsets;
 /// @param address Raft `host:port`, which never changes; empty if the server was revoked before it
 ///   registered
 /// @param joinAddress `host:port` of its join port
+/// @param tieBreaker whether it hands leadership to another voter whenever it wins an election
 public record Peer(
-    String name, Node.Location location, String address, String joinAddress, State state)
+    String name,
+    Node.Location location,
+    String address,
+    String joinAddress,
+    State state,
+    boolean tieBreaker)
     implements Row {
+  /// Creates a server that may stay leader.
+  public Peer(
+      String name, Node.Location location, String address, String joinAddress, State state) {
+    this(name, location, address, joinAddress, state, false);
+  }
+
   /// The desired membership. The numbers are persisted.
   public enum State {
     /// A voter in every metadata group.
@@ -61,7 +73,7 @@ public record Peer(
   }
 
   public Peer withState(State changed) {
-    return new Peer(name, location, address, joinAddress, changed);
+    return new Peer(name, location, address, joinAddress, changed, tieBreaker);
   }
 
   /// Returns whether the server should be a voter.

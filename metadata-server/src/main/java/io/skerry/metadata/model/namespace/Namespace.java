@@ -103,6 +103,7 @@ public record Namespace(
   /// @param erasureRule erasure coding for old chunks; empty if they stay replicated
   /// @param sites site constraint for replicas
   /// @param asyncSites sites of the constraint that writes neither send to nor wait for; sorted
+  /// @param minSites number of sites whose receipts a commit requires, while that many are up
   public record Policy(
       int replicas,
       int minReplicas,
@@ -112,7 +113,8 @@ public record Namespace(
       Compression compression,
       Optional<ErasureRule> erasureRule,
       SiteReplicas sites,
-      List<String> asyncSites) {
+      List<String> asyncSites,
+      int minSites) {
     public Policy {
       asyncSites = asyncSites.stream().distinct().sorted().toList();
     }
@@ -128,12 +130,27 @@ public record Namespace(
           Compression.NONE,
           Optional.empty(),
           SiteReplicas.ANYWHERE,
-          List.of());
+          List.of(),
+          1);
     }
 
     /// Returns whether the node receives its replicas in the background instead of from writers.
     public boolean isAsync(Node node) {
       return asyncSites.contains(node.location().site());
+    }
+
+    Policy withMinSites(int changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          sites,
+          asyncSites,
+          changed);
     }
 
     Policy withAsyncSites(List<String> changed) {
@@ -146,7 +163,8 @@ public record Namespace(
           compression,
           erasureRule,
           sites,
-          changed);
+          changed,
+          minSites);
     }
 
     Policy withSites(SiteReplicas constraint, int quorum) {
@@ -159,7 +177,8 @@ public record Namespace(
           compression,
           erasureRule,
           constraint,
-          asyncSites);
+          asyncSites,
+          minSites);
     }
 
     Policy withReplicas(int count, int quorum) {
@@ -172,7 +191,8 @@ public record Namespace(
           compression,
           erasureRule,
           sites,
-          asyncSites);
+          asyncSites,
+          minSites);
     }
 
     Policy withInlineBytes(int changed) {
@@ -185,7 +205,8 @@ public record Namespace(
           compression,
           erasureRule,
           sites,
-          asyncSites);
+          asyncSites,
+          minSites);
     }
 
     Policy withCompression(Compression changed) {
@@ -198,7 +219,8 @@ public record Namespace(
           changed,
           erasureRule,
           sites,
-          asyncSites);
+          asyncSites,
+          minSites);
     }
 
     Policy withErasureRule(Optional<ErasureRule> changed) {
@@ -211,7 +233,8 @@ public record Namespace(
           compression,
           changed,
           sites,
-          asyncSites);
+          asyncSites,
+          minSites);
     }
   }
 
@@ -312,6 +335,10 @@ public record Namespace(
   /// Returns a copy with another site constraint, which also determines the replica count.
   public Namespace withSites(SiteReplicas constraint, int minReplicas) {
     return with(policy.withSites(constraint, minReplicas), quota, trashSeconds);
+  }
+
+  public Namespace withMinSites(int changed) {
+    return with(policy.withMinSites(changed), quota, trashSeconds);
   }
 
   public Namespace withAsyncSites(List<String> changed) {

@@ -5,6 +5,8 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 
@@ -18,13 +20,16 @@ import io.skerry.proto.types.InodeId;
 ///
 /// @param writeQuorum replicas that the policy required when the chunk was allocated, so that
 ///   raising the quorum does not fail uploads in progress; 0 if the row is not a replicated chunk
+/// @param writeSites likewise for the number of sites, which is below the policy's if a site was
+///   down
 public record Allocation(
-    long session, ChunkId chunk, int namespace, int pg, int epoch, int writeQuorum) implements Row {
+    long session, ChunkId chunk, int namespace, int pg, int epoch, int writeQuorum, int writeSites)
+    implements Row {
   private static final long FILE_KEY_FLAG = 1L << 47;
 
   /// Creates a row without a write quorum.
   public Allocation(long session, ChunkId chunk, int namespace, int pg, int epoch) {
-    this(session, chunk, namespace, pg, epoch, 0);
+    this(session, chunk, namespace, pg, epoch, 0, 0);
   }
 
   public static RowKey<Allocation> key(long session, ChunkId chunk) {
@@ -49,6 +54,11 @@ public record Allocation(
   /// Creates the row that reserves a file key for the session.
   public static Allocation fileKey(long session, int namespace, long key) {
     return new Allocation(session, ChunkId.of(FILE_KEY_FLAG | namespace, 0, key), namespace, 0, 0);
+  }
+
+  /// Returns whether the chunk can be committed at fewer sites than the policy specifies.
+  public boolean hasReducedSites(Namespace.Policy policy) {
+    return pg != Chunk.NO_GROUP && writeSites > 0 && writeSites < policy.minSites();
   }
 
   public boolean isChunk() {

@@ -142,7 +142,8 @@ final class ClusterReplies {
         replicas.stream()
             .filter(replica -> !replica.voters().isEmpty())
             .allMatch(replica -> rows.hasDesiredRole(peer, replica));
-    AdminState joinedState = peer.isVoter() ? AdminState.SERVING : AdminState.LEARNER;
+    AdminState voting = peer.tieBreaker() ? AdminState.TIE_BREAKER : AdminState.SERVING;
+    AdminState joinedState = peer.isVoter() ? voting : AdminState.LEARNER;
     return joinedAllGroups ? joinedState : AdminState.JOINING;
   }
 

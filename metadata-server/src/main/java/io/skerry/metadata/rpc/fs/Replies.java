@@ -374,6 +374,8 @@ public final class Replies {
                 .toBuilder()
                 .setWriteQuorum(
                     Math.min(allocation.orElseThrow().writeQuorum(), policy.minReplicas()))
+                .setWriteSites(Math.min(allocation.orElseThrow().writeSites(), policy.minSites()))
+                .setSitesReduced(allocation.orElseThrow().hasReducedSites(policy))
                 .build());
       }
     }

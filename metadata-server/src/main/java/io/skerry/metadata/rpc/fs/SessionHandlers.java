@@ -36,6 +36,7 @@ import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -185,7 +186,16 @@ public final class SessionHandlers implements BindableService {
 
   private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedReplicaSet replicas) {
     return rows.placementGroup(replicas.getPg())
-        .filter(group -> group.reliesOnLeaving(replicas.getNodesList(), replicas.getMinReplicas()))
+        .filter(
+            group ->
+                group.reliesOnLeaving(
+                    members -> {
+                      SiteReplicas stored =
+                          rows.sitesOf(
+                              members.stream().filter(replicas.getNodesList()::contains).toList());
+                      return stored.replicaSites().size() >= replicas.getMinReplicas()
+                          && stored.names().size() >= replicas.getMinSites();
+                    }))
         .isPresent();
   }
 

@@ -44,7 +44,8 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
       String rack,
       String address,
       String joinAddress,
-      boolean learner) {}
+      boolean learner,
+      boolean tieBreaker) {}
 
   /// @param channels returns the channel for an address
   public LeaderHeartbeat(
@@ -103,6 +104,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
         .newRequest()
         .setJoinAddress(self.joinAddress())
         .setLearner(self.learner())
+        .setTieBreaker(self.tieBreaker())
         .setStopping(report.stopping())
         .setMasterKeyVerified(report.keyVerified())
         .setStarting(!report.member())

@@ -89,7 +89,8 @@ final class PeerCalls {
         new Node.Location(request.getSite(), request.getRack()),
         request.getAddress(),
         request.getJoinAddress(),
-        Peer.State.SERVING);
+        Peer.State.SERVING,
+        request.getTieBreaker());
   }
 
   /// Returns a wrapped secret for the joining server to test its master key on. The Raft log would
@@ -108,6 +109,7 @@ final class PeerCalls {
             peer.location(),
             peer.address(),
             peer.joinAddress(),
-            request.getLearner()));
+            request.getLearner(),
+            peer.tieBreaker()));
   }
 }

@@ -51,22 +51,24 @@ public final class ChunkAllocation {
     requireSession(state, caller, request.session());
     Namespace namespaceRow = state.require(Namespace.key(namespace), ErrorCode.STALE);
     ClusterIdentity cluster = state.clusterIdentity();
+    Namespace.Policy policy = namespaceRow.policy();
     List<PlacementGroup> candidates =
-        Placement.candidates(state.clusterMap(), namespaceRow.policy(), request.avoidNodes());
+        Placement.candidates(state.clusterMap(), policy, request.avoidNodes());
+    int sites = Placement.requiredSites(state.clusterMap(), policy);
     List<ChunkId> chunks = new ArrayList<>(request.count());
     for (int i = 0; i < request.count(); i++) {
       Optional<PlacementGroup> group =
-          i < request.inlineCount() && namespaceRow.policy().inlineBytes() > 0
+          i < request.inlineCount() && policy.inlineBytes() > 0
               ? Optional.empty()
               : Placement.pick(candidates, request.seed() + i);
-      if (group.isEmpty() && !(request.allowInline() && namespaceRow.policy().inlineBytes() > 0)) {
-        if (StoragePressure.isReclaiming(state, namespaceRow.policy())) {
+      if (group.isEmpty() && !(request.allowInline() && policy.inlineBytes() > 0)) {
+        if (StoragePressure.isReclaiming(state, policy)) {
           if (request.allowInline()) {
             break; // opening the file succeeds, and the writer waits when it needs a chunk
           }
           throw new RejectedException(ErrorCode.RECLAIMING_SPACE);
         }
-        throw placementFailure(namespaceRow.policy(), request);
+        throw placementFailure(policy, request);
       }
       long counter = state.next(Counter.Kind.CHUNK, 0);
       ChunkId chunk = ChunkId.of(cluster.incarnation(), namespaceRow.group(), counter);
@@ -74,7 +76,7 @@ public final class ChunkAllocation {
       int epoch = group.map(PlacementGroup::epoch).orElse(0);
       state.put(
           new Allocation(
-              request.session(), chunk, namespace, pg, epoch, namespaceRow.policy().minReplicas()));
+              request.session(), chunk, namespace, pg, epoch, policy.minReplicas(), sites));
       chunks.add(chunk);
     }
     return chunks;
@@ -154,6 +156,7 @@ public final class ChunkAllocation {
           ErrorCode.RETRY,
           "placement groups are still being created or enlarged; see skerry health");
     }
+    int sites = Placement.requiredSites(state.clusterMap(), policy);
     return new RejectedException(
         Placement.hasCapacity(state.clusterMap(), policy)
             ? ErrorCode.NOT_ENOUGH_REPLICAS
@@ -161,6 +164,7 @@ public final class ChunkAllocation {
         "No placement group has "
             + policy.minReplicas()
             + " storage nodes that are up and have free space"
+            + (sites > 1 ? " at " + sites + " sites (min-sites)" : "")
             + (policy.asyncSites().isEmpty()
                 ? ""
                 : " outside the asynchronous sites (set async-sites=none to write there)")

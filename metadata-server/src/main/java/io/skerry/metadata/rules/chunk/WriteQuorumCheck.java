@@ -3,20 +3,23 @@ package io.skerry.metadata.rules.chunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.placement.Placement;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Checks that a new chunk has matching receipts from enough distinct members of its placement
-/// group, as last imported by this metadata group.
+/// Checks that a new chunk has matching receipts from enough distinct members and sites of its
+/// placement group, as last imported by this metadata group.
 ///
 /// Receipts from earlier epochs count if the node is still a member. An invalid receipt is ignored
 /// rather than failing the commit, so that a faulty node cannot invalidate the receipts of others.
-public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Policy policy) {
+public record WriteQuorumCheck(Overlay state, long incarnation, Namespace.Policy policy) {
   /// A chunk that has reached the write quorum.
   ///
   /// @param missing members that should store a replica but provided no receipt
@@ -46,17 +49,38 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
     if (checksums.size() > 1) {
       throw notEnoughReplicas(chunk, "the receipts have different checksums");
     }
-    int quorum =
-        allocation.writeQuorum() == 0
-            ? policy.minReplicas()
-            : Math.min(allocation.writeQuorum(), policy.minReplicas());
-    if (holders.size() < quorum) {
-      String reason = holders.size() + " replicas were stored, " + quorum + " are required";
+    Optional<String> shortfall =
+        replicaShortfall(allocation, holders).or(() -> siteShortfall(allocation, holders));
+    if (shortfall.isPresent()) {
+      String reason = shortfall.get();
       throw membershipChanged ? staleEpoch(chunk, group, reason) : notEnoughReplicas(chunk, reason);
     }
     List<Integer> missing =
         group.writers().stream().filter(node -> !holders.contains(node)).toList();
     return new Verified(group, checksums.iterator().next(), missing);
+  }
+
+  private Optional<String> replicaShortfall(Allocation allocation, Set<Integer> holders) {
+    int quorum =
+        allocation.writeQuorum() == 0
+            ? policy.minReplicas()
+            : Math.min(allocation.writeQuorum(), policy.minReplicas());
+    return holders.size() < quorum
+        ? Optional.of(holders.size() + " replicas were stored, " + quorum + " are required")
+        : Optional.empty();
+  }
+
+  /// A site that went down after the allocation is no longer required.
+  private Optional<String> siteShortfall(Allocation allocation, Set<Integer> holders) {
+    if (allocation.writeSites() <= 1) {
+      return Optional.empty();
+    }
+    long sites = holders.stream().map(node -> SiteRules.siteOf(state, node)).distinct().count();
+    return sites < allocation.writeSites()
+            && sites < Placement.requiredSites(state.clusterMap(), policy)
+        ? Optional.of(
+            "it was stored at %d site(s), but min-sites is %d".formatted(sites, policy.minSites()))
+        : Optional.empty();
   }
 
   private boolean matches(NewChunk chunk, PlacementGroup group, ChunkReceipt receipt) {

@@ -74,7 +74,8 @@ public final class SiteRules {
   }
 
   /// Rejects a policy that could store data outside its sites, or whose erasure scheme would not
-  /// survive the loss of a site, or whose asynchronous sites conflict with another setting.
+  /// survive the loss of a site, or whose asynchronous sites or `min-sites` conflict with another
+  /// setting.
   public static void requireCompatiblePolicy(Overlay state, Namespace.Policy policy)
       throws RejectedException {
     if (!policy.sites().isUnconstrained() && policy.inlineBytes() > 0) {
@@ -85,6 +86,9 @@ public final class SiteRules {
     }
     if (!policy.asyncSites().isEmpty()) {
       requireValidAsyncSites(state, policy);
+    }
+    if (policy.minSites() > 1) {
+      MinSitesRules.requireCompatible(policy);
     }
     Optional<SiteErasureCoding> layout =
         policy.erasureRule().flatMap(rule -> SiteErasureCoding.of(rule.scheme(), policy.sites()));
@@ -139,8 +143,8 @@ public final class SiteRules {
     if (layout.isWeakerThanReplicas()) {
       throw invalid(
           ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of"
-               + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry"
-               + " namespace set NAME erasure-coding=...")
+                  + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry"
+                  + " namespace set NAME erasure-coding=...")
               .formatted(layout.scheme(), layout.shardsPerSite()));
     }
   }

@@ -290,7 +290,8 @@ class RootCommandsTest {
             Compression.ZSTD,
             Optional.empty(),
             SiteReplicas.ANYWHERE,
-            List.of()),
+            List.of(),
+            1),
         rows.get(0).policy());
     assertEquals(0755, rows.get(0).mode());
     assertEquals(before + 3, mapVersion());

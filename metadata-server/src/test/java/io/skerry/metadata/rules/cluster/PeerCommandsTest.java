@@ -72,7 +72,7 @@ class PeerCommandsTest {
   }
 
   private static RegisterPeer register(String name, String address) {
-    return new RegisterPeer(name, LOCATION, address, "h:9600", false);
+    return new RegisterPeer(name, LOCATION, address, "h:9600", false, false);
   }
 
   private static RemovePeer remove(String name, String... up) {
@@ -103,7 +103,7 @@ class PeerCommandsTest {
     runOk(register("m4", "h:9404"));
     runOk(register("m4", "h:9404"));
     assertEquals(Peer.State.SERVING, state("m4"));
-    runOk(new RegisterPeer("m4", new Node.Location("b", "r9"), "h:9404", "h:9700", false));
+    runOk(new RegisterPeer("m4", new Node.Location("b", "r9"), "h:9404", "h:9700", false, false));
     assertEquals("b", root.get(Peer.key("m4")).orElseThrow().location().site());
     String reason = assertRejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9999"));
     assertTrue(reason.contains("h:9404"), reason);
@@ -118,7 +118,7 @@ class PeerCommandsTest {
     assertRejected(ErrorCode.ALREADY_EXISTS, register("s1", "h:2"));
     runOk(register("m9", "h:9409"));
     assertRejected(ErrorCode.NOT_PERMITTED, register("m10", "h:9410"));
-    runOk(new RegisterPeer("m10", LOCATION, "h:9410", "h:9600", true));
+    runOk(new RegisterPeer("m10", LOCATION, "h:9410", "h:9600", true, false));
     assertRejected(ErrorCode.NOT_PERMITTED, setVoter("m10", true));
   }
 
@@ -181,7 +181,7 @@ class PeerCommandsTest {
   @Test
   void learnerCountsTowardQuorumOnlyAfterPromotion() {
     seed(3);
-    runOk(new RegisterPeer("m4", LOCATION, "h:9404", "h:9600", true));
+    runOk(new RegisterPeer("m4", LOCATION, "h:9404", "h:9600", true, false));
     assertEquals(Peer.State.LEARNING, state("m4"));
     runOk(register("m4", "h:9404")); // registers again without the learner flag
     assertEquals(Peer.State.LEARNING, state("m4"));
@@ -274,7 +274,7 @@ class PeerCommandsTest {
     assertTrue(
         assertRejected(ErrorCode.INVALID_ARGUMENT, setLeaderSite)
             .endsWith("a, unknown (m2 has not reported yet)"));
-    runOk(new RegisterPeer("m2", new Node.Location("b", "r1"), "h:9402", "h:9502", false));
+    runOk(new RegisterPeer("m2", new Node.Location("b", "r1"), "h:9402", "h:9502", false, false));
     runOk(setLeaderSite);
   }
 

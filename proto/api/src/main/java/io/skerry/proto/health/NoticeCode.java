@@ -63,6 +63,7 @@ public enum NoticeCode implements DiagnosticCode {
       "A namespace's data is being rewritten in its current erasure scheme.",
       "Keep a worker up and 10% of the storage free."),
   COMPACTION_PENDING("Fragmented files are waiting to be compacted.", "Keep a worker up."),
+  SITE_GUARANTEE("A namespace with `min-sites` would survive the loss of any one site.", "None."),
   ASYNC_SITE_BACKLOG("The backlog and recovery point of an asynchronous site.", "None."),
   MIRROR_PROGRESS("The lag, backlog and recovery point of a mirror link.", "None."),
   SYNC_JOBS_OVERDUE(

@@ -128,6 +128,9 @@ public enum ProblemCode implements DiagnosticCode {
   SITE_CONSTRAINT_UNMET(
       "A site has fewer storage nodes up than a namespace requires there.",
       "Start or add storage nodes at that site."),
+  SITE_GUARANTEE_REDUCED(
+      "A namespace with `min-sites` would lose data or stop if another site were lost now.",
+      "Start or replace the servers that are down, and wait for the repair."),
   NO_PLACEMENT_GROUP(
       "Too few storage nodes are up to place a namespace's replicas, so it cannot be written.",
       "Start or add storage nodes."),

@@ -50,6 +50,17 @@ public final class NamespaceSetting<T> {
           "Replicas that must be durable before a write is acknowledged; at most replicas. Writes"
               + " to open files may fail when it changes.");
 
+  /// The number of sites at which a write must be durable before it is acknowledged. Fewer suffice
+  /// while the cluster has marked the storage nodes of the other sites as down.
+  public static final NamespaceSetting<Integer> MIN_SITES =
+      new NamespaceSetting<>(
+          "min-sites",
+          SettingType.count(1, MAX_REPLICAS),
+          1,
+          "Sites at which a write must be durable before it is acknowledged. While a site is down,"
+              + " writes continue at the others and skerry health says so. Needs metadata voters at"
+              + " three sites.");
+
   /// The site constraint, which also determines the number of replicas. A constraint cannot be
   /// added to or removed from an existing namespace.
   public static final NamespaceSetting<SiteReplicas> SITES =

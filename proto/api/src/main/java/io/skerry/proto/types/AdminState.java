@@ -12,6 +12,8 @@ public enum AdminState implements Labeled {
   JOINING,
   /// A metadata server that replicates the metadata but does not vote.
   LEARNER,
+  /// A metadata server that votes but never stays leader.
+  TIE_BREAKER,
   /// A metadata server that is being removed.
   LEAVING,
   /// A node that has left the cluster. Such nodes are not listed.

@@ -44,6 +44,13 @@ public record MetadataConfig(
                     + " joining, run: skerry node learner, or skerry node voter.",
             defaultValue = "false")
         boolean learner,
+    @Key(
+            doc =
+                "Whether this server only provides the deciding vote between two sites. It hands"
+                    + " leadership to another voter whenever it wins an election. It still stores"
+                    + " all metadata and needs the master key.",
+            defaultValue = "false")
+        boolean tieBreaker,
     TlsFiles tls,
     @Key(doc = SharedKeys.STORE_CREDENTIALS, defaultValue = SharedKeys.DEFAULT_STORE_CREDENTIALS)
         Optional<Path> storeCredentials,

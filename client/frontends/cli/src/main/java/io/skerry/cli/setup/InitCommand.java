@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  skerry init --dir /etc/skerry --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a \\",
       "              --metadata m3=10.0.1.1@b",
+      "  skerry init --metadata m1=host1@a --metadata m2=host2@b --tie-breaker m3=host3@c",
       "  skerry init --dir new --metadata m1=host1:9400",
       "  skerry init --dir new --metadata m1=host1 --master-key vault.key"
     })

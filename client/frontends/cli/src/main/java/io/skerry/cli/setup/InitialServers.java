@@ -9,8 +9,10 @@ import io.skerry.provision.join.ServerAddresses;
 import io.skerry.provision.launch.MetadataTool;
 import io.skerry.transport.net.HostPort;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// Options that specify the initial metadata servers and the output directory.
@@ -28,27 +30,56 @@ final class InitialServers {
               + " on the loopback address.")
   private List<String> metadata = List.of();
 
+  @Option(
+      names = "--tie-breaker",
+      paramLabel = "NAME=HOST[:PORT]@SITE",
+      description =
+          "A further metadata server, at a site of its own, that provides the deciding vote between"
+              + " two sites and never stays leader.")
+  private Optional<String> tieBreaker = Optional.empty();
+
   @Option(names = "--dir", paramLabel = "DIR", description = "Output directory (default: skerry).")
   private String directory = "skerry";
 
   NewCluster cluster(CommandContext context) {
-    return cluster(context, directory, metadata);
+    return create(context, directory, servers());
   }
 
   /// @param metadata the values of `--metadata`
   static NewCluster cluster(CommandContext context, String directory, List<String> metadata) {
-    List<NewCluster.Server> servers = metadata.stream().map(InitialServers::parseServer).toList();
+    return create(context, directory, parse(metadata));
+  }
+
+  List<NewCluster.Server> servers() {
+    List<NewCluster.Server> servers = parse(metadata);
+    if (tieBreaker.isEmpty()) {
+      return servers;
+    }
+    NewCluster.Server added = parseServer(tieBreaker.get(), /* tieBreaker= */ true);
+    if (!tieBreaker.get().contains("@")
+        || servers.stream().anyMatch(it -> it.site().equals(added.site()))) {
+      throw CommandException.usage(
+          "--tie-breaker needs a site without other servers, as in m3=HOST@c");
+    }
+    return Stream.concat(servers.stream(), Stream.of(added)).toList();
+  }
+
+  private static NewCluster create(
+      CommandContext context, String directory, List<NewCluster.Server> servers) {
     return new NewCluster(
         new MetadataTool(context.serverJvm()), context.normalizedPath(directory), servers);
   }
 
-  private static NewCluster.Server parseServer(String text) {
+  private static List<NewCluster.Server> parse(List<String> metadata) {
+    return metadata.stream().map(it -> parseServer(it, /* tieBreaker= */ false)).toList();
+  }
+
+  private static NewCluster.Server parseServer(String text, boolean tieBreaker) {
+    String option = tieBreaker ? "--tie-breaker " : "--metadata ";
     Matcher matcher = SERVER.matcher(text);
     if (!matcher.matches()) {
       throw CommandException.usage(
-          "--metadata "
-              + text
-              + ": expected NAME=HOST[:PORT][@SITE], with any IPv6 address in brackets");
+          option + text + ": expected NAME=HOST[:PORT][@SITE], with any IPv6 address in brackets");
     }
     int port =
         matcher.group(3) == null
@@ -56,13 +87,14 @@ final class InitialServers {
             : Integer.parseInt(matcher.group(3));
     if (port < 1 || port > ServerAddresses.MAX_PORT) {
       throw CommandException.usage(
-          "--metadata " + text + ": the port must be between 1 and " + ServerAddresses.MAX_PORT);
+          option + text + ": the port must be between 1 and " + ServerAddresses.MAX_PORT);
     }
     String host = HostPort.stripBrackets(matcher.group(2));
     return new NewCluster.Server(
         matcher.group(1),
         new HostPort(host, port),
-        matcher.group(4) == null ? "a" : matcher.group(4));
+        matcher.group(4) == null ? "a" : matcher.group(4),
+        tieBreaker);
   }
 
   /// Prints instructions for starting the servers.

@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
 import io.skerry.proto.types.Role;
+import io.skerry.provision.RaftRole;
 import io.skerry.provision.join.RegisteredIdentity;
 import io.skerry.provision.join.TokenJoin;
 import java.io.IOException;
@@ -82,6 +83,13 @@ public final class JoinCommand extends Subcommand {
   private boolean learner;
 
   @Option(
+      names = "--tie-breaker",
+      description =
+          "Metadata servers only: join as a voter that never stays leader. Run it at a third"
+              + " location, so that either of two sites can continue alone.")
+  private boolean tieBreaker;
+
+  @Option(
       names = "--status-port",
       paramLabel = "PORT",
       description =
@@ -96,7 +104,7 @@ public final class JoinCommand extends Subcommand {
             hostOption,
             new TokenJoin.Ports(portOption, joinPort, statusPort),
             masterKey.map(context()::normalizedPath),
-            learner);
+            raftRole());
     String text = token.equals("-") ? Terminal.readFirstLine() : token;
     Duration timeout =
         Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
@@ -105,6 +113,16 @@ public final class JoinCommand extends Subcommand {
       case TokenJoin.User user -> printUser(context(), user.identity(), user.role());
     }
     return ExitCode.DONE;
+  }
+
+  private RaftRole raftRole() {
+    if (learner && tieBreaker) {
+      throw CommandException.usage("--learner and --tie-breaker cannot be combined");
+    }
+    if (learner) {
+      return RaftRole.LEARNER;
+    }
+    return tieBreaker ? RaftRole.TIE_BREAKER : RaftRole.VOTER;
   }
 
   private void printServer(TokenJoin.Server server) {

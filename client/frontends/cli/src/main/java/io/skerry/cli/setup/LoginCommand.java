@@ -4,6 +4,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.console.DeviceLoginClient;
+import io.skerry.provision.RaftRole;
 import io.skerry.provision.join.TokenJoin;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class LoginCommand extends Subcommand {
     var ports = new TokenJoin.Ports(Optional.empty(), Optional.empty(), Optional.empty());
     var none =
         new TokenJoin.ServerOptions(
-            Optional.empty(), Optional.empty(), ports, Optional.empty(), false);
+            Optional.empty(), Optional.empty(), ports, Optional.empty(), RaftRole.VOTER);
     if (!(TokenJoin.join(context().processEnvironment(), token, none, JOIN_TIMEOUT)
         instanceof TokenJoin.User user)) {
       throw CommandException.of("the console sent a token that is not for a user");

@@ -35,7 +35,8 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
   /// A metadata server.
   ///
   /// @param address has the gRPC port; the next two ports are the join and status ports
-  public record Server(String name, HostPort address, String site) {}
+  /// @param tieBreaker whether it votes but never stays leader
+  public record Server(String name, HostPort address, String site, boolean tieBreaker) {}
 
   public NewCluster {
     servers = List.copyOf(servers);
@@ -185,6 +186,8 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
         address.port() + 1,
         "statusPort",
         address.port() + 2,
+        "tieBreaker",
+        server.tieBreaker(),
         "directory",
         dir.resolve(server.name()).toString());
   }

@@ -7,6 +7,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
+import io.skerry.provision.RaftRole;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ public final class ServerEnrollment implements AutoCloseable {
             advertise.toString(),
             status.toString(),
             Deployment.joinAddress(address).toString());
-    NodeFiles.writeServer(staged, identity, addresses, deployment.masterKey(), false);
+    NodeFiles.writeServer(staged, identity, addresses, deployment.masterKey(), RaftRole.VOTER);
   }
 
   private void requireEmpty(Role role, List<HostPort> servers) throws IOException {

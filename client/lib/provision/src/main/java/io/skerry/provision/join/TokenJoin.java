@@ -8,6 +8,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
+import io.skerry.provision.RaftRole;
 import io.skerry.provision.ServerRole;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.JoinToken;
@@ -29,13 +30,13 @@ public final class TokenJoin {
   /// @param dir the directory to create; by default the server's name in the working directory
   /// @param host the advertised host; by default the local address that reaches the cluster
   /// @param masterKey by default `keys/master.key` next to `dir`; only for metadata servers
-  /// @param learner whether a metadata server joins without a vote
+  /// @param raftRole only for metadata servers
   public record ServerOptions(
       Optional<Path> dir,
       Optional<String> host,
       Ports ports,
       Optional<Path> masterKey,
-      boolean learner) {
+      RaftRole raftRole) {
     public ServerOptions {
       host = host.map(HostPort::stripBrackets);
     }
@@ -146,7 +147,7 @@ public final class TokenJoin {
             new HostPort(host, ports.join().orElse(port + 1)).toString());
     Path key =
         options.masterKey().orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
-    NodeFiles.writeServer(dir, identity, addresses, key, options.learner());
+    NodeFiles.writeServer(dir, identity, addresses, key, options.raftRole());
     return new Server(
         identity.cluster(),
         identity.name(),

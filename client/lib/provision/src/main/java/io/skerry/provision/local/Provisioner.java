@@ -12,6 +12,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
+import io.skerry.provision.RaftRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -55,7 +56,7 @@ public final class Provisioner {
         new NodeFiles.Addresses(
             node.listenAddress(), node.address(), node.statusAddress(), node.joinAddress()),
         layout.masterKey(),
-        false);
+        RaftRole.VOTER);
   }
 
   /// Returns whether a metadata server is a voter in every metadata group.

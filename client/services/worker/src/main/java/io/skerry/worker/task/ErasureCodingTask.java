@@ -3,6 +3,7 @@ package io.skerry.worker.task;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.layout.WriteQuorum;
 import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.client.internal.storage.UploadRequirements;
 import io.skerry.proto.rpc.ChunkId;
@@ -140,7 +141,8 @@ final class ErasureCodingTask {
             ChunkUpload.start(
                 target,
                 context.nodes(),
-                new UploadRequirements(blockBytes, 1, /* waitForAllReplicas= */ true)));
+                new UploadRequirements(
+                    blockBytes, WriteQuorum.of(1), /* waitForAllReplicas= */ true)));
       }
 
       for (int i = 0; i < uploads.size(); i++) {

@@ -57,8 +57,14 @@ public final class PreallocatedFiles {
             other.errorCode(), "a concurrent allocation failed: " + other.getMessage(), other);
       }
       refill(batches, path, avoid);
+      WriteHandle first = batches.ready.remove();
       batches.nextSize = Math.min(MAX_BATCH, 2 * batches.nextSize);
-      return batches.ready.remove();
+      if (first.chunks().stream().anyMatch(chunk -> chunk.writeQuorum().reduced())) {
+        // Health reports such chunks for as long as they are allocated, so they are not pooled.
+        invalidate(path);
+        batches.nextSize = 1;
+      }
+      return first;
     }
   }
 

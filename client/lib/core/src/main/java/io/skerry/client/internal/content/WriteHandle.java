@@ -94,7 +94,7 @@ public record WriteHandle(
   /// The write quorum may have been raised since the file was opened.
   public UploadRequirements requirements(LocatedChunk chunk) {
     return new UploadRequirements(
-        blockBytes, Math.max(minReplicas, chunk.writeQuorum()), waitForAllReplicas);
+        blockBytes, chunk.writeQuorum().atLeast(minReplicas), waitForAllReplicas);
   }
 
   /// Returns the inode ID. The file must exist.

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 ///   clock may differ
 /// @param inline the data, for an inline chunk
 /// @param erasureCoded the shards, for an erasure-coded chunk
-/// @param writeQuorum number of receipts that the commit needs; 0 for reads
+/// @param writeQuorum the receipts that the commit needs
 public record LocatedChunk(
     long session,
     ChunkId chunk,
@@ -32,9 +32,12 @@ public record LocatedChunk(
     long grantedAtNanos,
     Optional<InlineBlocks> inline,
     Optional<ShardLocations> erasureCoded,
-    int writeQuorum) {
+    WriteQuorum writeQuorum) {
   /// Write grants last five minutes, which leaves one minute for the request.
   private static final long USABLE_NANOS = TimeUnit.MINUTES.toNanos(4);
+
+  /// Limits how long a writer keeps using grants without a site that may have returned.
+  private static final long REDUCED_USABLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   public LocatedChunk {
     members = List.copyOf(members);
@@ -85,7 +88,7 @@ public record LocatedChunk(
         now,
         Optional.empty(),
         Optional.empty(),
-        grant.getWriteQuorum());
+        new WriteQuorum(grant.getWriteQuorum(), grant.getWriteSites(), grant.getSitesReduced()));
   }
 
   private static CapabilityProof proof(ChunkGrant grant, MemberMac mac) {
@@ -150,11 +153,13 @@ public record LocatedChunk(
         SuspendAwareClock.nanos(),
         Optional.empty(),
         Optional.empty(),
-        0);
+        WriteQuorum.NONE);
   }
 
   public boolean isUsable() {
-    return isUsable(grantedAtNanos);
+    return writeQuorum.reduced()
+        ? SuspendAwareClock.nanos() - grantedAtNanos < REDUCED_USABLE_NANOS
+        : isUsable(grantedAtNanos);
   }
 
   static boolean isUsable(long grantedAtNanos) {

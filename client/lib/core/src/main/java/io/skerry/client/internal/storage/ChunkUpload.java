@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// One attempt to upload an encrypted chunk to all its replicas in parallel. A replica that fails
 /// or stalls is dropped; the upload continues while a write quorum remains.
@@ -43,6 +44,7 @@ public final class ChunkUpload {
   private ByteString digest = ByteString.EMPTY;
   private boolean ended;
   private long encryptedBytes;
+  private boolean quorumReached;
   private long quorumAtNanos;
 
   /// The length and checksum of a complete chunk.
@@ -212,7 +214,7 @@ public final class ChunkUpload {
   /// Returns the backlogged replicas that may be dropped, provided a quorum has accepted all
   /// frames.
   private List<ReplicaStream<?>> lagging(List<ReplicaStream<?>> backlogged) {
-    if (members.stream().filter(ReplicaStream::isDrained).count() < requirements.minReplicas()) {
+    if (!isQuorum(ReplicaStream::isDrained)) {
       return List.of();
     }
     return backlogged.stream().filter(stream -> policy.isDroppable(stream.member())).toList();
@@ -235,8 +237,9 @@ public final class ChunkUpload {
   /// none remain.
   private long dropStalled(List<ReplicaStream<?>> waitedFor) {
     // Congestion extends the timeout, unless a quorum on uncongested links is ahead.
-    long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.isKeepingUp()).count();
-    boolean needed = requirements.waitForAllReplicas() || ahead < requirements.minReplicas();
+    boolean needed =
+        requirements.waitForAllReplicas()
+            || !isQuorum(it -> !waitedFor.contains(it) && it.isKeepingUp());
     long soonest = Long.MAX_VALUE;
     for (ReplicaStream<?> member : waitedFor) {
       long remaining =
@@ -290,7 +293,7 @@ public final class ChunkUpload {
         if (missing.isEmpty()) {
           break;
         }
-        if (receiptCount() >= requirements.minReplicas() && !requirements.waitForAllReplicas()) {
+        if (hasQuorum() && !requirements.waitForAllReplicas()) {
           long remaining = stragglerNanos(missing) - (System.nanoTime() - quorumAtNanos);
           if (remaining <= 0) {
             missing.forEach(member -> member.drop("timed out waiting for the receipt"));
@@ -320,6 +323,16 @@ public final class ChunkUpload {
         .orElseThrow();
   }
 
+  private boolean isQuorum(Predicate<ReplicaStream<?>> filter) {
+    return requirements
+        .quorum()
+        .isMetBy(members.stream().filter(filter).map(ReplicaStream::member));
+  }
+
+  private boolean hasQuorum() {
+    return isQuorum(member -> member.receipt().isPresent());
+  }
+
   private int receiptCount() {
     return (int) members.stream().filter(member -> member.receipt().isPresent()).count();
   }
@@ -327,8 +340,7 @@ public final class ChunkUpload {
   /// Returns whether a write quorum has been reached or is still possible.
   public boolean canReachQuorum() {
     synchronized (monitor) {
-      return members.stream().filter(member -> member.failure().isEmpty()).count()
-          >= requirements.minReplicas();
+      return isQuorum(member -> member.failure().isEmpty());
     }
   }
 
@@ -352,7 +364,8 @@ public final class ChunkUpload {
     UncommittedReplicaSet.Builder replicas =
         UncommittedReplicaSet.newBuilder()
             .setPg(located.pg())
-            .setMinReplicas(requirements.minReplicas());
+            .setMinReplicas(requirements.quorum().replicas())
+            .setMinSites(requirements.quorum().sites());
     synchronized (monitor) {
       members.stream()
           .filter(stream -> stream.failure().isEmpty())
@@ -383,7 +396,8 @@ public final class ChunkUpload {
     if (!stream.isRelayed()) {
       nodes.recordWrite(stream.member(), encryptedBytes);
     }
-    if (receiptCount() == requirements.minReplicas()) {
+    if (!quorumReached && hasQuorum()) {
+      quorumReached = true;
       quorumAtNanos = System.nanoTime();
     }
     monitor.notifyAll();
@@ -423,11 +437,8 @@ public final class ChunkUpload {
         member.failure().ifPresent(reason -> messages.add(member.member().name() + ": " + reason));
       }
       return messages.isEmpty()
-          ? "only "
-              + members.size()
-              + " of "
-              + requirements.minReplicas()
-              + " required replicas have a known address"
+          ? "%s are required, but only %d have a known address"
+              .formatted(requirements.quorum(), members.size())
           : String.join("; ", messages);
     }
   }

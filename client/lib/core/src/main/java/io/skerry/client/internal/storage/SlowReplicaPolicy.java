@@ -48,9 +48,9 @@ final class SlowReplicaPolicy {
       String site) {
     this.waitForAllReplicas = requirements.waitForAllReplicas();
     this.siteKnown = !site.isEmpty();
-    long healthy = members.stream().filter(it -> it.up() && !suspects.contains(it.node())).count();
+    var healthy = members.stream().filter(it -> it.up() && !suspects.contains(it.node()));
     // If the quorum needs suspect nodes, short timeouts for them would fail every attempt.
-    this.shortTimeoutNodes = healthy >= requirements.minReplicas() ? suspects : Set.of();
+    this.shortTimeoutNodes = requirements.quorum().isMetBy(healthy) ? suspects : Set.of();
     boolean oneSite = members.stream().map(ChunkReplica::site).distinct().count() == 1;
     this.nearby =
         members.stream().filter(it -> siteKnown ? it.site().equals(site) : oneSite).toList();

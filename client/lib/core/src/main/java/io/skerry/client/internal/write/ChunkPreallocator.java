@@ -70,7 +70,7 @@ public final class ChunkPreallocator {
   LocatedChunk take(Set<Integer> failed) throws SkerryException {
     Set<Integer> avoid = new TreeSet<>(failed);
     avoid.addAll(context.nodes().suspects());
-    if (!skipTo(next -> countHealthy(next, avoid) >= minReplicas)) {
+    if (!skipTo(next -> hasHealthyQuorum(next, avoid))) {
       allocate(avoid);
     }
     return takeNext();
@@ -144,6 +144,9 @@ public final class ChunkPreallocator {
 
   /// Returns unused chunks to the spare pool when the writer closes.
   void recycleUnused() {
+    if (ready.stream().anyMatch(chunk -> chunk.writeQuorum().reduced())) {
+      releaseUnused(); // health reports such chunks for as long as they are allocated
+    }
     context.calls().recycleChunks(path, ready);
     ready.clear();
   }
@@ -155,8 +158,11 @@ public final class ChunkPreallocator {
         && (chunk.session() == 0 || context.calls().isSessionAlive(path, chunk));
   }
 
-  private static long countHealthy(LocatedChunk chunk, Set<Integer> avoid) {
-    return chunk.members().stream().filter(member -> !avoid.contains(member.node())).count();
+  private boolean hasHealthyQuorum(LocatedChunk chunk, Set<Integer> avoid) {
+    return chunk
+        .writeQuorum()
+        .atLeast(minReplicas)
+        .isMetBy(chunk.members().stream().filter(member -> !avoid.contains(member.node())));
   }
 
   private void allocate(Set<Integer> avoid) throws SkerryException {

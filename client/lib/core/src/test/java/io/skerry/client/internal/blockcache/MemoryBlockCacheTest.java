@@ -20,6 +20,7 @@ import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.layout.WriteQuorum;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
@@ -122,7 +123,15 @@ final class MemoryBlockCacheTest {
     long granted = SuspendAwareClock.nanos() - grantedAgo.toNanos();
     LocatedChunk chunk =
         new LocatedChunk(
-            0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty(), 0);
+            0,
+            new ChunkId(1, 1),
+            1,
+            1,
+            List.of(),
+            granted,
+            Optional.empty(),
+            Optional.empty(),
+            WriteQuorum.of(0));
     ContentKey key = new ContentKey(ByteString.EMPTY);
     LocatedExtent extent =
         new LocatedExtent(0, 1 << 20, 0, 1 << 20, chunk, key, ChunkSalt.NONE, BLOCK);

@@ -6,6 +6,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.layout.WriteQuorum;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
@@ -27,7 +28,15 @@ final class SpareChunkPoolTest {
   private static LocatedChunk chunk(long session, long number) {
     ChunkId id = ChunkId.of(1, 1, number);
     return new LocatedChunk(
-        session, id, 1, 1, List.of(), System.nanoTime(), Optional.empty(), Optional.empty(), 0);
+        session,
+        id,
+        1,
+        1,
+        List.of(),
+        System.nanoTime(),
+        Optional.empty(),
+        Optional.empty(),
+        WriteQuorum.of(0));
   }
 
   private static RequestId request(long session) {

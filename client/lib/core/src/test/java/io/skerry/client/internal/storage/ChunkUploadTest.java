@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.layout.WriteQuorum;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
@@ -24,9 +25,9 @@ import org.junit.jupiter.api.Timeout;
 final class ChunkUploadTest {
   private static final int BLOCK_BYTES = 256 << 10;
   private static final UploadRequirements TWO_REPLICAS =
-      new UploadRequirements(BLOCK_BYTES, 2, /* waitForAllReplicas= */ false);
+      new UploadRequirements(BLOCK_BYTES, WriteQuorum.of(2), /* waitForAllReplicas= */ false);
   private static final UploadRequirements ALL_REPLICAS =
-      new UploadRequirements(BLOCK_BYTES, 2, /* waitForAllReplicas= */ true);
+      new UploadRequirements(BLOCK_BYTES, WriteQuorum.of(2), /* waitForAllReplicas= */ true);
 
   private final StorageFixture fixture = new StorageFixture();
   private final byte[] block = new byte[BLOCK_BYTES + BlockLayout.TAG_BYTES];
@@ -40,15 +41,25 @@ final class ChunkUploadTest {
   }
 
   private ChunkUpload start(UploadRequirements requirements, boolean secondIsUp) {
+    return start(requirements, fixture.member(2, "a", secondIsUp));
+  }
+
+  private ChunkUpload start(UploadRequirements requirements, ChunkReplica second) {
     List<ChunkReplica> members =
         List.of(
-            fixture.member(1, "a", /* up= */ true),
-            fixture.member(2, "a", secondIsUp),
-            fixture.member(3, "a", /* up= */ true));
+            fixture.member(1, "a", /* up= */ true), second, fixture.member(3, "a", /* up= */ true));
     ChunkId chunk = new ChunkId(1, StorageFixture.CHUNK);
     LocatedChunk located =
         new LocatedChunk(
-            0, chunk, StorageFixture.PG, 0, members, 0, Optional.empty(), Optional.empty(), 0);
+            0,
+            chunk,
+            StorageFixture.PG,
+            0,
+            members,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            WriteQuorum.of(0));
     return ChunkUpload.start(located, fixture.nodes(), requirements);
   }
 
@@ -101,6 +112,21 @@ final class ChunkUploadTest {
       assertEquals(signed.equals(written), forwarded.receipt().isPresent());
     }
     assertEquals(Set.of(), fixture.nodes().suspects(), "the retry needs the relay's targets");
+  }
+
+  @Test
+  void p1TwoReplicasAtOneSiteAreNoQuorumOfTwoSites() throws Exception {
+    var twoSites = new UploadRequirements(BLOCK_BYTES, new WriteQuorum(2, 2, false), false);
+    // Even a member that is marked down is waited for if only it is at the second site.
+    assertEquals(List.of(1, 2, 3), store(start(twoSites, fixture.member(2, "b", /* up= */ false))));
+
+    fixture.storage(2).forge(receipt -> receipt.setPg(receipt.getPg() + 1));
+    ChunkUpload upload = start(twoSites, fixture.member(2, "b", /* up= */ true));
+    send(upload, 0);
+    upload.end(
+        new ChunkUpload.Summary(
+            /* length= */ BLOCK_BYTES, checksum, /* encryptedBytes= */ block.length));
+    assertEquals(Optional.empty(), upload.awaitReceipts());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.client.internal.layout.WriteQuorum;
 import io.skerry.proto.rpc.CapabilityProof;
 import java.time.Duration;
 import java.util.List;
@@ -14,9 +15,9 @@ import org.junit.jupiter.api.Test;
 /// Tests how long an upload waits for slow replicas.
 final class SlowReplicaPolicyTest {
   private static final UploadRequirements TWO_REPLICAS =
-      new UploadRequirements(4096, 2, /* waitForAllReplicas= */ false);
+      new UploadRequirements(4096, WriteQuorum.of(2), /* waitForAllReplicas= */ false);
   private static final UploadRequirements ALL_REPLICAS =
-      new UploadRequirements(4096, 2, /* waitForAllReplicas= */ true);
+      new UploadRequirements(4096, WriteQuorum.of(2), /* waitForAllReplicas= */ true);
   private static final ChunkReplica LOCAL = member(1, "a", /* up= */ true);
   private static final ChunkReplica OTHER = member(2, "a", /* up= */ true);
   private static final ChunkReplica REMOTE = member(3, "b", /* up= */ true);

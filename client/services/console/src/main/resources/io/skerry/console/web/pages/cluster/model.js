@@ -59,7 +59,7 @@ export function stateOf(node, cluster) {
     const expected = mode === 'maintenance' || mode === 'drained';
     return { tone: expected ? 'warn' : 'danger', label: mode === 'serving' ? 'Down' : `Down, ${mode}` };
   }
-  if (mode !== 'serving') return { tone: mode === 'learner' ? 'ok' : 'warn', label: capitalize(mode) };
+  if (mode !== 'serving') return { tone: ['learner', 'tie-breaker'].includes(mode) ? 'ok' : 'warn', label: capitalize(mode) };
   if (disksOf(node).some((disk) => disk.failure)) return { tone: 'danger', label: 'Disk failed' };
   return { tone: 'ok', label: 'Up' };
 }

@@ -1,0 +1,36 @@
+package io.skerry.client.internal.layout;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The receipts that the commit of a chunk needs.
+///
+/// @param sites number of distinct sites among the replicas
+/// @param reduced whether that is fewer than the namespace's `min-sites`, because a site was down
+///   when the chunk was allocated
+public record WriteQuorum(int replicas, int sites, boolean reduced) {
+  /// The value in read grants.
+  public static final WriteQuorum NONE = of(0);
+
+  /// Returns a quorum of replicas at any sites.
+  public static WriteQuorum of(int replicas) {
+    return new WriteQuorum(replicas, 0, false);
+  }
+
+  /// Returns a quorum that needs at least this many replicas.
+  public WriteQuorum atLeast(int minReplicas) {
+    return new WriteQuorum(Math.max(replicas, minReplicas), sites, reduced);
+  }
+
+  /// Returns whether receipts from these distinct members suffice.
+  public boolean isMetBy(Stream<ChunkReplica> members) {
+    List<String> memberSites = members.map(ChunkReplica::site).toList();
+    return memberSites.size() >= replicas
+        && (sites <= 1 || memberSites.stream().distinct().count() >= sites);
+  }
+
+  @Override
+  public String toString() {
+    return replicas + " replicas" + (sites > 1 ? " at " + sites + " sites" : "");
+  }
+}

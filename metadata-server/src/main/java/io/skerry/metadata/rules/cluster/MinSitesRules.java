@@ -1,0 +1,90 @@
+package io.skerry.metadata.rules.cluster;
+
+import static io.skerry.metadata.state.RejectedException.invalid;
+
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.Collections;
+import java.util.List;
+
+/// Rejects configurations in which `min-sites` would not let a namespace survive the loss of a site
+/// (ADR 0054). The health report covers what changes later.
+public final class MinSitesRules {
+  private MinSitesRules() {}
+
+  /// Checks the settings that determine where data is stored.
+  static void requireCompatible(Namespace.Policy policy) throws RejectedException {
+    if (policy.minSites() > policy.replicas()) {
+      throw invalid(
+          "min-sites=%d needs at least as many replicas, but there are %d"
+              .formatted(policy.minSites(), policy.replicas()));
+    }
+    if (policy.sites().isUnconstrained()) {
+      if (policy.erasureRule().isPresent()) {
+        throw invalid(
+            "min-sites with erasure-coding needs a namespace that is created with --sites, because"
+                + " one site could otherwise hold too many shards");
+      }
+      return;
+    }
+    List<String> replicas =
+        policy.sites().replicaSites().stream()
+            .filter(it -> !policy.asyncSites().contains(it))
+            .toList();
+    if (replicas.stream().distinct().count() < policy.minSites()) {
+      throw invalid(
+          "min-sites=%d needs as many synchronous sites in sites=%s"
+              .formatted(policy.minSites(), policy.sites()));
+    }
+    for (String site : replicas) {
+      int left = replicas.size() - Collections.frequency(replicas, site);
+      if (left < policy.minReplicas()) {
+        throw invalid(
+            ("min-sites continues writes while a site is down, but without site %s, sites=%s has"
+                    + " fewer than min-replicas=%d; add replicas or set min-replicas=%d")
+                .formatted(site, policy.sites(), policy.minReplicas(), left));
+      }
+    }
+  }
+
+  /// Checks that the servers are spread over enough sites, whether they are up or not.
+  public static void requireServers(Overlay state, Namespace namespace) throws RejectedException {
+    long storageSites =
+        state.clusterMap().nodes().stream()
+            .filter(Node::acceptsData)
+            .map(node -> node.location().site())
+            .distinct()
+            .count();
+    if (storageSites < namespace.policy().minSites()) {
+      throw invalid(
+          "min-sites=%d needs storage nodes at as many sites; see skerry node list"
+              .formatted(namespace.policy().minSites()));
+    }
+    List<Peer> peers = state.scanAll(Peer.all());
+    requireSpread(peers.stream().filter(Peer::isVoter).toList());
+    requireSpread(peers.stream().filter(MetadataGroups.of(state, namespace)::isVoter).toList());
+  }
+
+  /// If no site has half of the voters, every committed entry is at two sites, including inline
+  /// files, and a majority survives the loss of any site.
+  private static void requireSpread(List<Peer> voters) throws RejectedException {
+    List<String> sites = voters.stream().map(peer -> peer.location().site()).toList();
+    for (Peer peer : voters) {
+      String site = peer.location().site();
+      if (site.isEmpty()) {
+        throw invalid(
+            "Metadata server " + peer.name() + " has not reported its site yet; start it");
+      }
+      int count = Collections.frequency(sites, site);
+      if (2 * count >= sites.size()) {
+        throw invalid(
+            ("min-sites needs metadata that survives the loss of a site, but site %s has %d of %d"
+                    + " voters; spread them over three sites, for example with: skerry join --tie-breaker")
+                .formatted(site, count, sites.size()));
+      }
+    }
+  }
+}
