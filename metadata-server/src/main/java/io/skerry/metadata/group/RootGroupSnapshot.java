@@ -9,6 +9,7 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
+import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.account.User;
@@ -26,6 +27,7 @@ import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -34,6 +36,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.security.CaCertificates;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
@@ -77,6 +80,10 @@ public final class RootGroupSnapshot {
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
+  private final Map<Integer, LinkedAccount> linkedUsers = new HashMap<>();
+  private final Map<Integer, LinkedAccount> linkedGroups = new HashMap<>();
+  private final Map<AccountKey, Integer> linkedIds = new HashMap<>();
+  private final List<AccessExchange> accessExchanges;
   private final Set<Integer> deletedGids = new HashSet<>();
   private final Map<Integer, DeletedNamespace> deletedNamespaces = new TreeMap<>();
   private final Map<Integer, User> usersByUid = new HashMap<>();
@@ -119,6 +126,8 @@ public final class RootGroupSnapshot {
         .filter(row -> !row.user().isEmpty())
         .forEach(row -> providerAccounts.put(row.user(), row));
     loadRevocations(state, accounts);
+    all(state, LinkedAccount.all()).forEach(this::addLinked);
+    accessExchanges = List.copyOf(all(state, AccessExchange.all()));
     gateways = loadCredentials(state);
     all(state, DeletedNamespace.all()).forEach(row -> deletedNamespaces.put(row.id(), row));
     for (UserGroup group : all(state, UserGroup.all())) {
@@ -172,6 +181,11 @@ public final class RootGroupSnapshot {
     all(state, ImportedProviderAccount.all())
         .forEach(row -> importedProviderAccounts.put(row.user(), row));
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
+  }
+
+  private void addLinked(LinkedAccount account) {
+    (account.isGroup() ? linkedGroups : linkedUsers).put(account.id(), account);
+    account.keys().forEach(key -> linkedIds.put(key, account.id()));
   }
 
   private void loadRevocations(StateReader state, List<User> accounts) {
@@ -377,6 +391,43 @@ public final class RootGroupSnapshot {
     return deletedUids.contains(uid) && !usersByUid.containsKey(uid);
   }
 
+  /// Returns the record of a uid or gid that a mirror link has exported, imported or reserved.
+  public Optional<LinkedAccount> linkedAccount(boolean isGroup, int id) {
+    return Optional.ofNullable((isGroup ? linkedGroups : linkedUsers).get(id));
+  }
+
+  /// Returns the local ID of an account that a mirror link has exported, imported or reserved.
+  public Optional<Integer> linkedId(AccountKey key) {
+    return Optional.ofNullable(linkedIds.get(key));
+  }
+
+  /// Returns the IDs of the clusters that a uid belongs to: this one, unless a link imported it,
+  /// and several for a merged account.
+  public Set<String> homes(int uid) {
+    return linkedAccount(false, uid)
+        .map(it -> Set.copyOf(it.keys().stream().map(AccountKey::home).toList()))
+        .orElseGet(() -> Set.of(cluster.orElseThrow().cluster()));
+  }
+
+  /// Returns when a user was last revoked, by the clock of the cluster that decided it. An imported
+  /// revocation takes effect here later than that.
+  public long originalRevocationMillis(User user) {
+    return linkedAccount(false, user.uid())
+        .filter(it -> it.seen().revokedAtMillis() >= user.revokedAtMillis())
+        .map(it -> it.history().revokedAtMillis())
+        .orElse(user.revokedAtMillis());
+  }
+
+  /// Returns what one side of a mirror link has exported and imported.
+  public AccessExchange accessExchange(int namespace, String link) {
+    return AccessExchange.orEmpty(
+        accessExchanges.stream()
+            .filter(it -> it.namespace() == namespace && it.link().equals(link))
+            .findFirst(),
+        namespace,
+        link);
+  }
+
   public boolean isDeletedNamespace(int id) {
     return deletedNamespaces.containsKey(id);
   }
@@ -417,9 +468,11 @@ public final class RootGroupSnapshot {
     return name == null ? Integer.toUnsignedString(gid) : name;
   }
 
-  /// Returns whether the gid belongs to a current or deleted user group.
+  /// Returns whether the gid belongs to a current or deleted user group, or is reserved for one.
   public boolean isClusterGid(int gid) {
-    return groupNames.containsKey(gid) || deletedGids.contains(gid);
+    return groupNames.containsKey(gid)
+        || deletedGids.contains(gid)
+        || linkedGroups.containsKey(gid);
   }
 
   public Optional<Namespace> namespace(String name) {

@@ -56,6 +56,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RpcDemultiplexer;
 import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.access.AccessHandlers;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.BackupSource;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
@@ -371,6 +372,7 @@ public final class MetadataServer implements AutoCloseable {
         new CredentialHandlers(shared, clusterView.servers()).bindService(),
         new GatewayHandlers(shared, clusterView.servers(), provider).bindService(),
         new SignOnHandlers(shared, provider).bindService(),
+        new AccessHandlers(shared).bindService(),
         new MirrorHandlers(shared).bindService(),
         new PartnerHandlers(shared, clusterView.servers()).bindService(),
         new SyncJobHandlers(shared).bindService(),

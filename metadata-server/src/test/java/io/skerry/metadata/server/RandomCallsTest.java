@@ -18,6 +18,7 @@ import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.proto.rpc.AccessServiceGrpc;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
@@ -102,6 +103,7 @@ final class RandomCallsTest {
           CredentialServiceGrpc.getServiceDescriptor(),
           LinkServiceGrpc.getServiceDescriptor(),
           GatewayServiceGrpc.getServiceDescriptor(),
+          AccessServiceGrpc.getServiceDescriptor(),
           MirrorServiceGrpc.getServiceDescriptor(),
           SyncJobServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),

@@ -12,6 +12,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.FileType;
+import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.ConflictPolicy;
 import io.skerry.sync.Problem;
@@ -169,7 +170,9 @@ class TwoWayReplicatorTest extends TwoNamespaces {
           new Operation(
               owner, Entry.ABSENT, new Operation.MakeDirectory(new Attributes(0700, 0, metadata))));
     }
-    try (var endpoint = ClusterEndpoint.exact(admin, b, ClusterEndpoint.MergeInputs.REFUSED)) {
+    try (var endpoint =
+        ClusterEndpoint.exact(
+            admin, b, AccountTranslation.NONE, ClusterEndpoint.MergeInputs.REFUSED)) {
       String outcomes = endpoint.apply(operations).toString();
       assertTrue(
           outcomes.matches("(?s).*skerry user create stranger.*belongs to \"bob\".*"), outcomes);

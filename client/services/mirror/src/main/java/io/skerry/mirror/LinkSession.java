@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// Background threads poll the rows, follow the change feeds and verify. Not thread-safe.
 final class LinkSession implements Closeable {
   private static final long POLL_MILLIS = 500;
+  private static final long ACCESS_MILLIS = 1_500;
   private static final long JOIN_MILLIS = 2_000;
 
   private final Link link;
@@ -38,6 +39,7 @@ final class LinkSession implements Closeable {
   private final SideMonitor remote;
   private final List<ChangeTracker> trackers = new ArrayList<>();
   private final LinkProgress progress;
+  private final AccessRelay access;
   private final Rounds rounds;
   private final SiteRelay sites;
   private final LinkVerifier verifier;
@@ -62,7 +64,10 @@ final class LinkSession implements Closeable {
     trackers.add(new ChangeTracker(link.local(), directory.resolve("local.cursor"), this::wake));
     trackers.add(new ChangeTracker(link.remote(), directory.resolve("remote.cursor"), this::wake));
     progress = new LinkProgress(trackers, link.log());
-    rounds = new Rounds(link, progress);
+    access = new AccessRelay(link);
+    Stream.of(Side.values())
+        .forEach(side -> link.on(side).translateWith(access.accounts().on(side)));
+    rounds = new Rounds(link, progress, access);
     sites = new SiteRelay(link);
     verifier = new LinkVerifier(link, rounds);
   }
@@ -147,7 +152,11 @@ final class LinkSession implements Closeable {
     return local
         .problem()
         .or(remote::problem)
-        .or(() -> Stream.of(error, relayError).filter(it -> !it.isEmpty()).findFirst())
+        .or(
+            () ->
+                Stream.of(error, relayError, access.failure())
+                    .filter(it -> !it.isEmpty())
+                    .findFirst())
         .orElseGet(verifier::failure);
   }
 
@@ -190,6 +199,7 @@ final class LinkSession implements Closeable {
   Optional<MirrorService.Exit> run(Supplier<Boolean> stopped)
       throws IOException, InterruptedException {
     repeat("log", this::logProblem);
+    repeat("access", this::relayAccess);
     repeat("sites", this::relaySites);
     repeat(
         "verifier",
@@ -218,6 +228,19 @@ final class LinkSession implements Closeable {
       boolean _ = wakeups.tryAcquire(delay, TimeUnit.MILLISECONDS);
     }
     return Optional.of(MirrorService.Exit.STOPPED);
+  }
+
+  private void relayAccess() throws InterruptedException {
+    if (isUsable()) {
+      access.attempt();
+    }
+    Thread.sleep(ACCESS_MILLIS);
+  }
+
+  /// Runs a round after which the replica lacks nothing, not even the shares of new directories.
+  private void copyWithAccess(Side source) throws IOException {
+    rounds.copy(source);
+    access.exchange();
   }
 
   private void relaySites() throws InterruptedException {
@@ -346,7 +369,7 @@ final class LinkSession implements Closeable {
     try {
       // A promotion must know the earlier handovers, and a demoted side must learn of the new one.
       sites.relay();
-      new RoleChanges(link, rounds::copy).execute(step);
+      new RoleChanges(link, this::copyWithAccess).execute(step);
       sites.relay();
       error = "";
       return true;
@@ -402,8 +425,11 @@ final class LinkSession implements Closeable {
       sites.relay();
       Step step = settleRoles();
       Optional<SyncReport> report = Optional.empty();
+      // Revocations arrive even if the link is paused or the round fails.
+      access.attempt();
       if (confirmDeletions() || wanted) {
         report = Optional.of(round(step));
+        access.exchange();
       } else if (step.action() == Action.BLOCKED) {
         error = step.message();
       }

@@ -2,6 +2,7 @@ package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirroredAccess;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.Partners;
 import io.skerry.client.error.SkerryException;
@@ -10,6 +11,7 @@ import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.namespace.MirrorSide;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +28,7 @@ final class LinkSide {
   private final Mirrors mirrors;
   private final String namespace;
   private final String id;
+  private volatile AccountTranslation accounts = AccountTranslation.NONE;
   private volatile Optional<MirrorLink> cached = Optional.empty();
 
   LinkSide(Skerry client, String namespace, String id) {
@@ -40,7 +43,16 @@ final class LinkSide {
   }
 
   MirrorSide tree() {
-    return new MirrorSide(client, namespace);
+    return new MirrorSide(client, namespace, accounts);
+  }
+
+  /// Sets how [#tree] translates owners and ACL entries.
+  void translateWith(AccountTranslation translation) {
+    accounts = translation;
+  }
+
+  MirroredAccess access() {
+    return client.cluster().mirroredAccess();
   }
 
   /// Returns the row of the last response, without blocking.

@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Creates a mirror link, or gives an existing link new identities and revokes the old ones.
@@ -55,13 +56,30 @@ public final class MirrorPairing {
   /// @param mode for an existing link, its current direction
   /// @param settings empty for those of the existing link, or else the defaults
   /// @param allowSiteBound whether to mirror a namespace that is bound to sites
+  /// @param merge the names under which the accounts of both clusters are the same, or `all`
   public record Request(
       String namespace,
       String token,
       Optional<String> name,
       Mode mode,
       Optional<Settings> settings,
-      boolean allowSiteBound) {
+      boolean allowSiteBound,
+      Set<String> merge) {
+    public Request {
+      merge = Set.copyOf(merge);
+    }
+
+    /// Creates a request that merges no accounts.
+    public Request(
+        String namespace,
+        String token,
+        Optional<String> name,
+        Mode mode,
+        Optional<Settings> settings,
+        boolean allowSiteBound) {
+      this(namespace, token, name, mode, settings, allowSiteBound, Set.of());
+    }
+
     /// Omits the token.
     @Override
     public String toString() {
@@ -73,13 +91,16 @@ public final class MirrorPairing {
   ///
   /// @param link the local side
   /// @param existed whether the link existed before the call
-  public record Result(MirrorLink link, LinkDirectory directory, boolean existed) {}
+  /// @param notices the accounts that were merged, or have another name or ID at the other side
+  public record Result(
+      MirrorLink link, LinkDirectory directory, boolean existed, List<String> notices) {}
 
   private final Mirrors mirrors;
   private final PairingPlan plan;
   private final String namespace;
   private final Path directory;
   private final Path pending;
+  private List<String> notices = List.of();
 
   private MirrorPairing(Mirrors mirrors, PairingPlan plan, Path root) {
     this.mirrors = mirrors;
@@ -129,7 +150,9 @@ public final class MirrorPairing {
             .anyMatch(side -> side.account().equals(plan.token().account()));
     boolean existed = stored || connect(previous);
     LinkDirectory link = LinkDirectory.read(directory);
-    introduce(link);
+    if (stored) {
+      introduce(link);
+    }
     long version = 0;
     for (LinkDirectory.Side side : List.of(link.local(), link.remote())) {
       try (Skerry client = Skerry.connect(side.config())) {
@@ -152,16 +175,19 @@ public final class MirrorPairing {
                       wanted.bytesPerSecond(),
                       wanted.options())));
     }
-    return new Result(row, link, existed);
+    return new Result(row, link, existed, notices);
   }
 
-  /// Makes each side trust the other's CA, which an identity can do only while it is pairing.
-  private static void introduce(LinkDirectory link) throws IOException {
+  /// Makes each side trust the other's CA and merges accounts, which an identity can do only while
+  /// it is pairing.
+  private void introduce(LinkDirectory link) throws IOException {
     try (Skerry local = Skerry.connect(link.local().config());
         Skerry remote = Skerry.connect(link.remote().config())) {
       var first = new LinkSide(local, link.local().namespace(), link.id());
       var second = new LinkSide(remote, link.remote().namespace(), link.id());
-      new SiteRelay(new Link(link, first, second, _ -> {})).relay();
+      var sides = new Link(link, first, second, _ -> {});
+      new SiteRelay(sides).relay();
+      notices = AccessRelay.introduce(sides, plan.request().merge());
     }
   }
 
@@ -200,13 +226,16 @@ public final class MirrorPairing {
               .filter(
                   it -> it.cluster().equals(first.cluster()) && it.namespace().equals(namespace))
               .isPresent();
-      new LinkDirectory(
+      var link =
+          new LinkDirectory(
               directory,
               plan.id(),
               plan.name(),
               reversed ? second : first,
-              reversed ? first : second)
-          .write();
+              reversed ? first : second);
+      // A running service would import the accounts without merging them.
+      introduce(link);
+      link.write();
       return existed;
     } catch (IOException e) {
       try {

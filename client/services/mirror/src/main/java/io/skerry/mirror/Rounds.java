@@ -34,6 +34,7 @@ final class Rounds implements Closeable {
 
   private final Link link;
   private final LinkProgress progress;
+  private final AccessRelay access;
   private final RecoveryPoints recoveryPoints;
   private final Set<String> divergent = ConcurrentHashMap.newKeySet();
 
@@ -42,7 +43,8 @@ final class Rounds implements Closeable {
   private @Nullable SnapshotReplicator oneWay;
   private @Nullable TwoWayReplicator twoWay;
 
-  Rounds(Link link, LinkProgress progress) {
+  Rounds(Link link, LinkProgress progress, AccessRelay access) {
+    this.access = access;
     this.link = link;
     this.progress = progress;
     this.recoveryPoints = new RecoveryPoints(link);
@@ -61,10 +63,25 @@ final class Rounds implements Closeable {
               if (needsRepair()) {
                 replicator.invalidate(takeDivergent());
               }
-              return replicator.replicate(snapshot, common);
+              return replicate(replicator, snapshot, common);
             });
     progress.roundEnded(report.problems(), 0);
     requireNone(report.problems());
+    return report;
+  }
+
+  /// Imports the accounts after the snapshot was taken, so that they include all of its owners.
+  private SyncReport replicate(
+      SnapshotReplicator replicator, String snapshot, Optional<String> common) throws IOException {
+    if (common.isEmpty()) {
+      // Nobody could use a new replica without its accounts and roles.
+      access.exchange();
+    } else {
+      access.attempt();
+    }
+    boolean replaced = access.accounts().hasReplacedIds();
+    SyncReport report = replicator.replicate(snapshot, replaced ? Optional.empty() : common);
+    access.accounts().roundEnded(report.isComplete());
     return report;
   }
 
@@ -73,6 +90,7 @@ final class Rounds implements Closeable {
   /// @param retry whether to include the paths that failed earlier
   SyncReport merge(boolean retry) throws IOException {
     TwoWayReplicator replicator = openTwoWay();
+    access.attempt();
     Scan scan = retry ? Scan.RETRY : Scan.CHANGES;
     progress.roundStarted();
     SyncReport report = replicator.sync(takeDivergent().isEmpty() ? scan : Scan.FULL);

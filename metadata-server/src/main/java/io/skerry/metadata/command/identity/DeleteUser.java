@@ -47,9 +47,29 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
           "Only a local administrator can delete the first one, who is the way in while the"
               + " identity provider is down");
     }
+    deleteAccount(state, user, nowMillis);
+    Grants.requireRemainingOwners(state, List.of(user));
+    removeGrants(state, user);
+    state
+        .get(UserGroup.key(name))
+        .filter(group -> group.gid() != 0 && DeleteUserGroup.members(state, group).isEmpty())
+        .filter(group -> !DeleteUserGroup.isMapped(state, group))
+        .ifPresent(group -> DeleteUserGroup.remove(state, group));
+    return Outcome.done();
+  }
+
+  /// Deletes a user without checking the caller or the owners of namespaces. Keeps its group.
+  public static void remove(Overlay state, User user, long nowMillis) throws RejectedException {
+    deleteAccount(state, user, nowMillis);
+    removeGrants(state, user);
+  }
+
+  private static void deleteAccount(Overlay state, User user, long nowMillis)
+      throws RejectedException {
+    String name = user.name();
     // A certificate that follows a revocation is dated to the next second at the earliest.
     long issuedUntil = Math.max(nowMillis, (user.revokedAtMillis() / 1_000 + 1) * 1_000);
-    var _ = new RevokeUser(issuedUntil, caller, name).execute(state);
+    var _ = RevokeUser.revoke(state, user, issuedUntil);
     state.delete(user.key());
     ProviderAccounts.of(state, name)
         .map(it -> new ProviderAccount(it.person(), "", it.standing(), List.of(), it.lease()))
@@ -58,14 +78,10 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
     state.delete(ImportedProviderAccount.key(name));
     state.scanAll(Activity.of(name)).forEach(row -> state.delete(row.key()));
     state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
-    Grants.requireRemainingOwners(state, List.of(user));
+  }
+
+  private static void removeGrants(Overlay state, User user) {
     Grants.update(state, roles -> roles.without(Share.Grantee.user(user.uid())));
-    state
-        .get(UserGroup.key(name))
-        .filter(group -> group.gid() != 0 && DeleteUserGroup.members(state, group).isEmpty())
-        .filter(group -> !DeleteUserGroup.isMapped(state, group))
-        .ifPresent(group -> DeleteUserGroup.remove(state, group));
-    return Outcome.done();
   }
 
   /// Only certificates record who is an administrator, so the caller must be the one who remains,

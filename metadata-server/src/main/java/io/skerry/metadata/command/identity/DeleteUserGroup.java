@@ -72,7 +72,8 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
     return Outcome.done();
   }
 
-  static boolean isMapped(Overlay state, UserGroup group) {
+  /// Returns whether the identity provider's mapping names the group.
+  public static boolean isMapped(Overlay state, UserGroup group) {
     return state.get(IdentityProvider.singletonKey()).stream()
         .flatMap(it -> it.settings().mapping().groups().stream())
         .anyMatch(it -> it.group().equals(group.name()));
@@ -84,7 +85,8 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
         .toList();
   }
 
-  static void remove(Overlay state, UserGroup group) {
+  /// Deletes a group that has no members, with its grants.
+  public static void remove(Overlay state, UserGroup group) {
     state.delete(group.key());
     state.put(DeletedAccount.of(group));
     Grants.update(state, roles -> roles.without(Share.Grantee.group(group.gid())));

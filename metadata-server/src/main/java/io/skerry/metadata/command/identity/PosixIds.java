@@ -5,6 +5,7 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.state.Overlay;
@@ -39,6 +40,7 @@ final class PosixIds {
     state
         .scanAll(kind == Counter.Kind.UID ? DeletedAccount.users() : DeletedAccount.groups())
         .forEach(account -> ids.add(account.id()));
+    state.scanAll(LinkedAccount.of(kind == Counter.Kind.GID)).forEach(it -> ids.add(it.id()));
   }
 
   private static Set<Integer> gids(Overlay state) {
@@ -55,6 +57,14 @@ final class PosixIds {
     if (requested != 0) {
       if (taken.contains(requested)) {
         throw alreadyExists("ID " + Integer.toUnsignedString(requested) + " is already in use");
+      }
+      if (state
+          .get(LinkedAccount.key(kind == Counter.Kind.GID, requested))
+          .filter(it -> it.history().life() == 0)
+          .isPresent()) {
+        throw alreadyExists(
+            "ID %s is reserved for an account of a mirrored cluster"
+                .formatted(Integer.toUnsignedString(requested)));
       }
       return requested;
     }

@@ -46,6 +46,12 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
           "You cannot revoke your own credentials; create a token for another administrator and run"
               + " the command as that user");
     }
+    return Outcome.done(revoke(state, user, nowMillis));
+  }
+
+  /// Revokes a user without checking the caller, and returns the revocation time.
+  public static long revoke(Overlay state, User user, long nowMillis) throws RejectedException {
+    String name = user.name();
     long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(revokedAtMillis));
     for (ProviderAccount account : ProviderAccounts.of(state, name).stream().toList()) {
@@ -66,6 +72,6 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
         .get(ImportedProviderAccount.key(name))
         .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.BLOCKED)));
     state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
-    return Outcome.done(revokedAtMillis);
+    return revokedAtMillis;
   }
 }

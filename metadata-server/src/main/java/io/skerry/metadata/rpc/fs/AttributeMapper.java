@@ -19,10 +19,10 @@ import java.util.TreeMap;
 
 /// Converts the attributes and ACLs in requests, resolving user and group names.
 final class AttributeMapper {
-  private final PosixNames localNames;
+  private final PosixNames names;
 
   AttributeMapper(RequestResolver resolver) {
-    this.localNames = new PosixNames(resolver);
+    this.names = new PosixNames(resolver);
   }
 
   ExactAttributes exact(EntryAttributesInfo message) {
@@ -33,7 +33,6 @@ final class AttributeMapper {
     for (ExtendedAttributeInfo xattr : message.getXattrsList()) {
       xattrs.put(xattr.getName(), xattr.getValue().toByteArray());
     }
-    PosixNames names = message.getMirrored() ? localNames.foreign() : localNames;
     return new ExactAttributes(
         RequestMapper.mode(message.getMode()),
         message.hasAtimeNanos() ? OptionalLong.of(message.getAtimeNanos()) : OptionalLong.empty(),
@@ -41,17 +40,13 @@ final class AttributeMapper {
         message.hasOwner() ? OptionalInt.of(names.uid(message.getOwner())) : OptionalInt.empty(),
         message.hasGroup() ? OptionalInt.of(names.gid(message.getGroup())) : OptionalInt.empty(),
         xattrs,
-        acl(message.getAclList(), names),
-        acl(message.getDefaultAclList(), names),
+        acl(message.getAclList()),
+        acl(message.getDefaultAclList()),
         message.getInherit(),
         message.getMirrored());
   }
 
   List<Acl.Entry> acl(List<AclEntry> messages) {
-    return acl(messages, localNames);
-  }
-
-  private static List<Acl.Entry> acl(List<AclEntry> messages, PosixNames names) {
     if (messages.size() > AclRules.MAX_ENTRIES) {
       throw RpcException.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
     }

@@ -10,7 +10,9 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.skerry.proto.mirror.Account;
 import io.skerry.proto.mirror.Mirror;
+import io.skerry.proto.rpc.AccessServiceOuterClass;
 import io.skerry.proto.rpc.AttributeServiceOuterClass;
 import io.skerry.proto.rpc.AuditServiceOuterClass;
 import io.skerry.proto.rpc.BackupServiceOuterClass;
@@ -85,6 +87,8 @@ final class MessageFormTest {
           AuditServiceOuterClass.getDescriptor(),
           LinkServiceOuterClass.getDescriptor(),
           SignOnServiceOuterClass.getDescriptor(),
+          Account.getDescriptor(),
+          AccessServiceOuterClass.getDescriptor(),
           Mirror.getDescriptor(),
           MirrorServiceOuterClass.getDescriptor(),
           PartnerServiceOuterClass.getDescriptor(),

@@ -47,6 +47,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
           Map.entry("skerry.rpc.v1.CredentialService", USERS),
+          Map.entry("skerry.rpc.v1.AccessService", USERS),
           Map.entry("skerry.rpc.v1.MirrorService", USERS),
           Map.entry("skerry.rpc.v1.PartnerService", USERS),
           Map.entry("skerry.rpc.v1.SyncJobService", USERS),

@@ -47,6 +47,7 @@ final class RoleMethods {
               methods("Snapshot", "CreateSnapshot ListSnapshots"),
               methods("Snapshot", "DiffSnapshots CompareExtents"),
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
+              methods("Access", "ExportAccess ImportAccess ListAccountIds ListAccessNotices"),
               methods("Mirror", "AcquireMirror ReportMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),

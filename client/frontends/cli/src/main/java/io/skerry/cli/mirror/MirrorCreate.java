@@ -13,8 +13,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Parameters;
 final class MirrorCreate extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 65_536;
 
-  private record Result(MirrorLink link, Path directory, boolean existed) {}
+  private record Result(MirrorLink link, Path directory, boolean existed, List<String> notices) {}
 
   @Option(
       names = "--token",
@@ -66,6 +68,13 @@ final class MirrorCreate extends Subcommand {
       names = "--ignore-sites",
       description = "Allow data with a site constraint to leave its cluster.")
   private boolean ignoreSites;
+
+  @Option(
+      names = "--merge",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Treat the users or groups of this name in both clusters as the same; or: all.")
+  private Set<String> merge = new LinkedHashSet<>();
 
   @Mixin private LinkOptions options = new LinkOptions();
 
@@ -98,7 +107,8 @@ final class MirrorCreate extends Subcommand {
             name,
             twoWay ? MirrorPairing.Mode.TWO_WAY : oneWay,
             settings,
-            ignoreSites);
+            ignoreSites,
+            merge);
     return AdminRunner.run(
         context(),
         List.of(),
@@ -135,7 +145,8 @@ final class MirrorCreate extends Subcommand {
   private void print(MirrorPairing.Result result) {
     MirrorLink link = result.link();
     if (json) {
-      terminal().json(new Result(link, result.directory().path(), result.existed()));
+      terminal()
+          .json(new Result(link, result.directory().path(), result.existed(), result.notices()));
       return;
     }
     printLine(
@@ -146,6 +157,11 @@ final class MirrorCreate extends Subcommand {
                 link.namespace(),
                 LinkText.role(link),
                 LinkText.peer(link)));
+    result.notices().forEach(this::printLine);
+    if (result.notices().size() > 1 && merge.isEmpty()) {
+      printLine(
+          "if equal names are the same people, repeat token and create with --merge NAME,... or --merge all");
+    }
     printLine("its identities are in " + result.directory().path());
     printLine("start the service, unless it is running: " + root.runCommand(context()));
   }

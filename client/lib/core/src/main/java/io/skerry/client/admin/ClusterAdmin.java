@@ -50,6 +50,9 @@ public interface ClusterAdmin {
   /// Returns what this cluster and its mirror partners know about each other.
   Partners partners();
 
+  /// Returns the operations that carry accounts and policy over mirror links.
+  MirroredAccess mirroredAccess();
+
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
   /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
   /// first 100,000 may then be repeated.

@@ -177,7 +177,7 @@ record DifferenceScan(RoundContext round) {
     Optional<FileStatus> original = round.source().find(node.source());
     if (original.isEmpty() || copy.isEmpty()) {
       round.work().setTarget(node.source(), 0);
-    } else if (AttributeCopier.mayDiffer(original.get(), copy.get())) {
+    } else if (new AttributeCopier(round).mayDiffer(original.get(), copy.get())) {
       round.work().add(node, true);
     }
     return new Node(
@@ -245,7 +245,8 @@ record DifferenceScan(RoundContext round) {
       long source = InodeTree.number(wanted);
       Optional<InodeMap.Copy> copy = round.copies().bySource(source).filter(it -> it.isOf(wanted));
       boolean inPlace = copy.isPresent() && found.filter(copy.get()::isStoredIn).isPresent();
-      boolean outdated = !inPlace || AttributeCopier.mayDiffer(wanted, found.orElseThrow());
+      boolean outdated =
+          !inPlace || new AttributeCopier(round).mayDiffer(wanted, found.orElseThrow());
       if (wanted.isDirectory() || (copy.isPresent() && outdated)) {
         String path = TreePath.child(directory.path(), wanted.name());
         long target = copy.map(InodeMap.Copy::target).orElse(0L);

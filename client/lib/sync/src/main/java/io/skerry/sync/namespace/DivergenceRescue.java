@@ -91,7 +91,10 @@ public final class DivergenceRescue {
       throws IOException {
     try (ClusterEndpoint target =
         ClusterEndpoint.exact(
-            primary.client(), "/" + primary.namespace(), ClusterEndpoint.MergeInputs.REFUSED)) {
+            primary.client(),
+            "/" + primary.namespace(),
+            primary.accounts(),
+            ClusterEndpoint.MergeInputs.REFUSED)) {
       var rescue =
           new DivergenceRescue(
               TreeView.of(old, Optional.of(last)), TreeView.live(primary), target, label);
@@ -187,7 +190,7 @@ public final class DivergenceRescue {
     if (other == null
         || other.type() != file.type()
         || other.size() != file.size()
-        || !other.owner().equals(file.owner())) {
+        || !primary.accounts().owner(other).equals(old.accounts().owner(file))) {
       return false;
     }
     if (file.isSymbolicLink()) {

@@ -121,7 +121,7 @@ final class EntryCopier {
     FileStatus original = round.source().stat(name.source());
     NewEntry entry =
         switch (name.type()) {
-          // Its attributes follow separately, so that an unknown owner does not block its entries.
+          // Its attributes follow separately, so that their failure does not block its entries.
           case DIRECTORY -> NewEntry.directory(path, PRIVATE_DIRECTORY);
           case SYMBOLIC_LINK ->
               NewEntry.symbolicLink(

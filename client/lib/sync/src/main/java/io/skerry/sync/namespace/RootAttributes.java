@@ -105,9 +105,9 @@ final class RootAttributes {
           "/%s belongs to %s and its peer /%s to %s; give both the same owner with `skerry chown`"
               .formatted(
                   first.namespace(),
-                  one.metadata().owner(),
+                  stat(first).owner(),
                   second.namespace(),
-                  two.metadata().owner()));
+                  stat(second).owner()));
     }
     return AttributeMerge.intersection(two, one);
   }
@@ -149,13 +149,18 @@ final class RootAttributes {
         side.client()
             .files()
             .attributes()
-            .setAll(List.of(Map.entry(root, metadata.toEntryAttributes(wanted.mode()))))
+            .setAll(
+                List.of(
+                    Map.entry(
+                        root,
+                        side.accounts().fromCommon(metadata.toEntryAttributes(wanted.mode())))))
             .get(0);
     if (failure.isPresent()) {
       throw failure.get();
     }
+    FileStatus now = stat(side);
     listener.notice(
         "%s: set to owner %s:%s and mode %04o, to match its peer"
-            .formatted(root, metadata.owner(), metadata.group(), wanted.mode()));
+            .formatted(root, now.owner(), now.group(), wanted.mode()));
   }
 }

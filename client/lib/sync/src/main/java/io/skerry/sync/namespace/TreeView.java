@@ -9,6 +9,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import java.io.IOException;
@@ -16,10 +17,10 @@ import java.util.Optional;
 
 /// Reads a live namespace or a snapshot by relative paths, without caches and without following
 /// symbolic links. Thread-safe.
-record TreeView(FileSystem files, String namespace, String root) {
+record TreeView(FileSystem files, String namespace, String root, AccountTranslation accounts) {
   static TreeView live(MirrorSide side) {
     String namespace = "/" + side.namespace();
-    return new TreeView(side.client().files(), namespace, namespace);
+    return new TreeView(side.client().files(), namespace, namespace, side.accounts());
   }
 
   static TreeView of(MirrorSide side, Optional<String> snapshot) {
@@ -27,7 +28,7 @@ record TreeView(FileSystem files, String namespace, String root) {
   }
 
   TreeView at(String snapshot) {
-    return new TreeView(files, namespace, namespace + "/.snapshots/" + snapshot);
+    return new TreeView(files, namespace, namespace + "/.snapshots/" + snapshot, accounts);
   }
 
   String confined(String path) throws SkerryException {
@@ -75,7 +76,7 @@ record TreeView(FileSystem files, String namespace, String root) {
     return new Attributes(
         status.isSymbolicLink() ? 0 : status.mode(),
         status.isRegular() ? Timestamps.toNanos(status.path(), status.mtime()) : 0,
-        PosixMetadata.read(files, status, pinned(status)).encode());
+        PosixMetadata.read(files, status, pinned(status)).toCommon(accounts, status).encode());
   }
 
   /// Returns the message for a failure of one entry, such as a file without a reachable replica.

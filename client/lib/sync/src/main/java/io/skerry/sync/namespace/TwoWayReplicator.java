@@ -62,8 +62,10 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
     state = SyncState.open(stateFile, RecordCipher.NONE);
     roots = new RootAttributes(first, second, state, listener);
     merges = new MergeArchive(stateFile.resolveSibling("merged"), listener);
-    local = ClusterEndpoint.exact(second.client(), "/" + second.namespace(), merges);
-    remote = ClusterEndpoint.exact(first.client(), "/" + first.namespace(), merges);
+    local =
+        ClusterEndpoint.exact(second.client(), "/" + second.namespace(), second.accounts(), merges);
+    remote =
+        ClusterEndpoint.exact(first.client(), "/" + first.namespace(), first.accounts(), merges);
     SyncOptions everything =
         new SyncOptions(
             Direction.BOTH,

@@ -12,6 +12,7 @@ import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.MirroredAccess;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceContents;
 import io.skerry.client.admin.NamespaceSpec;
@@ -124,6 +125,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Mirrors mirrors() {
     return new MirrorCalls(calls, this);
+  }
+
+  @Override
+  public MirroredAccess mirroredAccess() {
+    return new AccessCalls(calls);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
@@ -52,6 +53,7 @@ public final class ClusterEndpoint implements Endpoint {
   private final Parallel calls = new Parallel(CONCURRENT_OPERATIONS);
   private volatile boolean closed;
   private volatile @Nullable ClusterTree bound;
+  private volatile AccountTranslation accounts = AccountTranslation.NONE;
   private volatile boolean missingAsEmpty;
   private volatile boolean missing;
 
@@ -91,8 +93,11 @@ public final class ClusterEndpoint implements Endpoint {
   /// directory was replaced since it was observed.
   ///
   /// @param client must have the rights of a superuser in the namespace
-  public static ClusterEndpoint exact(Skerry client, String path, MergeInputs mergeInputs) {
-    return new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
+  public static ClusterEndpoint exact(
+      Skerry client, String path, AccountTranslation accounts, MergeInputs mergeInputs) {
+    var endpoint = new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
+    endpoint.accounts = accounts;
+    return endpoint;
   }
 
   /// Makes a missing root read as an empty tree, for a dry run, and returns this endpoint.
@@ -149,7 +154,8 @@ public final class ClusterEndpoint implements Endpoint {
 
   private ClusterTree locate() throws SkerryException {
     try (ChangeFeed feed = files.watch(root)) {
-      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user(), exact, seen);
+      ClusterTree found =
+          new ClusterTree(files, root, feed.root(), feed.user(), exact, accounts, seen);
       if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
         throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
       }

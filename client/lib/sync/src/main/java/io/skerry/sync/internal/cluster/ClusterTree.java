@@ -12,6 +12,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
+import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
@@ -41,6 +42,7 @@ record ClusterTree(
     ChangeFeed.Root identity,
     PosixUser user,
     boolean isExact,
+    AccountTranslation accounts,
     Observations seen) {
   static final int PERMISSIONS = 0777;
 
@@ -118,10 +120,12 @@ record ClusterTree(
   /// Returns whether new content goes into an existing inode. If exact, a file of another owner
   /// gets a new one, to which no open handle or lock of the previous owner applies. Otherwise the
   /// attributes ask for a new one by having an owner.
-  boolean writesInPlace(FileStatus old, Attributes attributes) {
+  boolean writesInPlace(FileStatus old, Attributes attributes) throws SkerryException {
     return old.isRegular()
         && !isSharedInode(old)
-        && (isExact ? old.owner().equals(attributes.metadata().owner()) : !attributes.hasOwner());
+        && (isExact
+            ? accounts.owner(old).equals(attributes.metadata().owner())
+            : !attributes.hasOwner());
   }
 
   /// Returns whether [#observe] sends requests.
@@ -174,7 +178,7 @@ record ClusterTree(
         new Attributes(
             status.isSymbolicLink() ? 0 : status.mode(),
             entry.attributes().mtime(),
-            PosixMetadata.read(files, status, path).encode()));
+            PosixMetadata.read(files, status, path).toCommon(accounts, status).encode()));
   }
 
   /// Returns the permission bits, marked if the entry has an ACL.
@@ -245,7 +249,7 @@ record ClusterTree(
   /// Returns what to request for any type of entry, without times.
   EntryAttributes forEntry(Attributes attributes) {
     if (isExact()) {
-      return attributes.metadata().toEntryAttributes(attributes.mode());
+      return accounts.fromCommon(attributes.metadata().toEntryAttributes(attributes.mode()));
     }
     return attributes.hasOwner()
         ? forCopy(attributes.mode(), attributes.metadata())

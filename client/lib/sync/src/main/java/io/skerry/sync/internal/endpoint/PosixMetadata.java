@@ -8,6 +8,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.AccountTranslation;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -18,8 +19,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The decoded form of [Attributes#extended]. Users and groups are names, or decimal IDs that have
-/// no name. Equal metadata has the same encoding in every cluster. Immutable.
+/// The decoded form of [Attributes#extended]. Users and groups are names or decimal IDs, as an
+/// [AccountTranslation] gives them. Equal metadata has the same encoding in every cluster.
+/// Immutable.
 ///
 /// @param acl the entries of the access ACL that the mode does not determine; empty without an ACL
 /// @param defaultAcl the complete default ACL; empty for none
@@ -67,6 +69,17 @@ public record PosixMetadata(
     }
     return new PosixMetadata(
         status.owner(), status.group(), beyondMode(acls.access()), acls.defaults(), xattrs);
+  }
+
+  /// Returns this metadata of the entry `status` with its users and groups in their common form.
+  public PosixMetadata toCommon(AccountTranslation accounts, FileStatus status)
+      throws SkerryException {
+    return new PosixMetadata(
+        accounts.owner(status),
+        accounts.group(status),
+        accounts.toCommonAcl(acl),
+        accounts.toCommonAcl(defaultAcl),
+        xattrs);
   }
 
   /// Returns the entries of a complete access ACL that the mode does not determine.

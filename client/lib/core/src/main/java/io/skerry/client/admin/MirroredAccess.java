@@ -1,0 +1,54 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.AccountId;
+import io.skerry.proto.types.AccountIdMap;
+import java.util.List;
+import java.util.Set;
+
+/// Carries accounts, credentials and policy over a mirror link (ADR 0053). For administrators and
+/// the link's identity. Thread-safe. Methods fail as described in [Mirrors].
+public interface MirroredAccess {
+  /// An access document, signed by its source and encrypted for the partner.
+  ///
+  /// @param sequence increases with each change
+  /// @param content opaque; empty if the caller knew the sequence number
+  record Document(long sequence, String content) {}
+
+  /// What to export.
+  ///
+  /// @param knownSequence that of a document which need not be sent again, or 0
+  /// @param snapshot the name of the partner's recovery point; empty if it has none
+  /// @param renumber whether an unchanged document gets a new sequence number
+  record Selection(long knownSequence, String snapshot, boolean renumber) {}
+
+  /// The result of an import.
+  ///
+  /// @param complete false if the import should be repeated after the next round
+  /// @param notices what differs from the source, such as accounts with other names or IDs
+  record Imported(boolean complete, List<String> notices) {
+    public Imported {
+      notices = List.copyOf(notices);
+    }
+  }
+
+  /// Returns the document of this side.
+  ///
+  /// @throws SkerryException VERSION_CONFLICT if the side is not a source
+  Document export(String namespace, String id, Selection selection) throws SkerryException;
+
+  /// Applies the partner's document. Idempotent.
+  ///
+  /// @param merge the names under which a local account and the partner's are the same, or `all`; a
+  ///   mirror identity may give any only while it is pairing
+  /// @throws SkerryException VERSION_CONFLICT if the document is outdated, or this side is neither
+  ///   a REPLICA nor a PEER
+  Imported apply(String namespace, String id, Document document, Set<String> merge)
+      throws SkerryException;
+
+  /// Lists the uids and gids that are taken in this cluster, for [AccountIdMap].
+  List<AccountId> accountIds(String namespace, String id) throws SkerryException;
+
+  /// Returns the last hundred notices of this side's imports, oldest first.
+  List<String> notices(String namespace, String id) throws SkerryException;
+}

@@ -1,0 +1,179 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirroredAccess;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig.FreezeReason;
+import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.sync.Side;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Carries the accounts, credentials and policy of a link's source to its other side, in both
+/// directions for a two-way link (ADR 0053). Thread-safe.
+final class AccessRelay {
+  /// After this long, an unchanged document is imported again to undo the target's drift.
+  private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+
+  private static final int MAX_ATTEMPTS = 3;
+  private static final int MAX_LOGGED = 1_000;
+
+  /// A document that the other side has applied completely.
+  private record Applied(long sequence, Stopwatch age) {}
+
+  private final Link link;
+  private final LinkAccounts accounts;
+
+  // Guarded by this.
+  private final Map<Side, Applied> applied = new EnumMap<>(Side.class);
+  private final Set<String> logged = new HashSet<>();
+
+  private volatile String failure = "";
+
+  AccessRelay(Link link) {
+    this.link = link;
+    accounts = new LinkAccounts(link, this::attempt);
+  }
+
+  /// Runs the first exchange of a pairing, and returns the notices of both sides.
+  static List<String> introduce(Link link, Set<String> merge) throws IOException {
+    link.local().refresh();
+    link.remote().refresh();
+    Set<String> notices = new LinkedHashSet<>();
+    var relay =
+        new AccessRelay(new Link(link.directory(), link.local(), link.remote(), notices::add));
+    try {
+      relay.exchange(merge);
+    } catch (IOException e) {
+      // The service repeats the exchange, but cannot merge.
+      if (!merge.isEmpty()) {
+        throw e;
+      }
+      notices.add(relay.failure());
+    }
+    if (!merge.isEmpty() && Stream.of(Side.values()).noneMatch(relay::sends)) {
+      notices.add("no accounts were merged, because neither side is a replica at present");
+    }
+    return List.copyOf(notices);
+  }
+
+  LinkAccounts accounts() {
+    return accounts;
+  }
+
+  /// Returns why the last exchange failed, or an empty string.
+  String failure() {
+    return failure;
+  }
+
+  /// Exchanges what has changed. A failure is only recorded.
+  void attempt() {
+    try {
+      exchange();
+    } catch (IOException e) {
+      // See failure().
+    }
+  }
+
+  /// Exchanges what has changed, which takes one request per source if nothing has.
+  void exchange() throws IOException {
+    exchange(Set.of());
+  }
+
+  /// @param merge see [MirroredAccess#apply]
+  synchronized void exchange(Set<String> merge) throws IOException {
+    List<SkerryException> failures = new ArrayList<>();
+    Set<String> names = merge;
+    for (Side source : Side.values()) {
+      if (!sends(source)) {
+        applied.remove(source);
+        continue;
+      }
+      try {
+        send(source, names);
+        // The reverse direction of a two-way link learns the merges from the document.
+        names = Set.of();
+      } catch (SkerryException e) {
+        applied.remove(source);
+        accounts.invalidate();
+        failures.add(e);
+      }
+    }
+    failure =
+        failures.isEmpty()
+            ? ""
+            : "cannot copy accounts and roles: " + failures.getFirst().getMessage();
+    if (!failures.isEmpty()) {
+      throw new IOException(failure, failures.getFirst());
+    }
+  }
+
+  private boolean sends(Side side) {
+    MirrorLink source = link.on(side).row();
+    Role target = link.on(side.other()).row().role();
+    return (target == Role.REPLICA || target == Role.PEER)
+        && (source.role().isWritable() || MirrorPlanner.isFrozen(source, FreezeReason.SWITCHOVER));
+  }
+
+  /// A conflict means that a role, the recovery point or a key changed between the two requests.
+  private void send(Side source, Set<String> merge) throws SkerryException {
+    for (int attempt = 1; sends(source); attempt++) {
+      try {
+        sendOnce(source, merge, attempt == MAX_ATTEMPTS);
+        return;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        link.local().refresh();
+        link.remote().refresh();
+        new SiteRelay(link).relay();
+      }
+    }
+  }
+
+  private void sendOnce(Side source, Set<String> merge, boolean renumber) throws SkerryException {
+    MirrorLink from = link.on(source).row();
+    MirrorLink to = link.on(source.other()).row();
+    long known =
+        Optional.ofNullable(applied.get(source))
+            .filter(it -> !it.age().exceeds(REPEAT_INTERVAL))
+            .map(Applied::sequence)
+            .orElse(0L);
+    String snapshot = to.recoveryPoint().map(MirrorRecoveryPoint::snapshot).orElse("");
+    MirroredAccess.Document document =
+        link.on(source)
+            .access()
+            .export(
+                from.namespace(),
+                from.id(),
+                new MirroredAccess.Selection(known, snapshot, renumber));
+    if (document.content().isEmpty()) {
+      return;
+    }
+    applied.remove(source);
+    MirroredAccess.Imported result =
+        link.on(source.other()).access().apply(to.namespace(), to.id(), document, merge);
+    accounts.invalidate();
+    if (result.complete()) {
+      applied.put(source, new Applied(document.sequence(), new Stopwatch()));
+    }
+    if (logged.size() > MAX_LOGGED) {
+      logged.clear();
+    }
+    result.notices().stream()
+        .filter(logged::add)
+        .forEach(it -> link.log().accept("at " + from.peer().siteName() + ", " + it));
+  }
+}

@@ -1,0 +1,33 @@
+package io.skerry.metadata.command.access;
+
+import io.skerry.metadata.model.account.AccountHistory;
+import io.skerry.metadata.model.account.LinkedAccount;
+import io.skerry.proto.types.AccountKey;
+import java.util.Comparator;
+import java.util.List;
+
+/// A user or user group as a link carries it, with the sender's IDs. Immutable.
+///
+/// @param keys the account's origin, then the accounts that were merged with it
+/// @param origin an empty site stands for the sender
+/// @param gid a user's primary group
+/// @param history [AccountHistory#RESERVED] for an account without access to the namespace
+public record CarriedAccount(
+    int id, List<AccountKey> keys, LinkedAccount.Origin origin, int gid, AccountHistory history) {
+  /// Deletions come first because they free names, and users last because they refer to groups.
+  public static final Comparator<CarriedAccount> IMPORT_ORDER =
+      Comparator.comparingInt(
+          it -> it.isDeleted() ? (it.isGroup() ? 1 : 0) : (it.isGroup() ? 2 : 3));
+
+  public CarriedAccount {
+    keys = List.copyOf(keys);
+  }
+
+  public boolean isGroup() {
+    return keys.getFirst().isGroup();
+  }
+
+  boolean isDeleted() {
+    return history.life() > 0 && !history.exists();
+  }
+}

@@ -1,0 +1,82 @@
+package io.skerry.metadata.rpc.access;
+
+import com.google.protobuf.MessageLite;
+import io.skerry.metadata.codec.AccountRows;
+import io.skerry.metadata.command.access.CarriedAccount;
+import io.skerry.metadata.model.account.LinkedAccount;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rules.cluster.AccountName;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.rpc.CarriedAccountInfo;
+import io.skerry.proto.types.PartnerSite;
+import io.skerry.proto.wire.AccountMessages;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/// Converts the accounts of an access document.
+final class AccessMessages {
+  private static final int MAX_KEYS = 64;
+  private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+  private AccessMessages() {}
+
+  static CarriedAccountInfo message(CarriedAccount account) {
+    return CarriedAccountInfo.newBuilder()
+        .setId(account.id())
+        .addAllKeys(AccountMessages.messages(account.keys()))
+        .setName(account.origin().name())
+        .setSite(account.origin().site())
+        .setGid(account.gid())
+        .setHistory(AccountRows.message(account.history()))
+        .build();
+  }
+
+  /// @throws RpcException `INVALID_ARGUMENT` for what no correct cluster sends
+  static CarriedAccount account(CarriedAccountInfo info) {
+    try {
+      var account =
+          new CarriedAccount(
+              info.getId(),
+              AccountMessages.keys(info.getKeysList()),
+              new LinkedAccount.Origin(info.getName(), info.getSite()),
+              info.getGid(),
+              AccountRows.history(info.getHistory()));
+      if (!info.getName().isEmpty()) {
+        AccountName.requireAccount(info.getName());
+      }
+      if (isValid(account)) {
+        return account;
+      }
+    } catch (IllegalArgumentException | RejectedException e) {
+      // Refused like any other malformed account.
+    }
+    throw RpcException.invalid("the partner sent a malformed account");
+  }
+
+  private static boolean isValid(CarriedAccount account) {
+    String site = account.origin().site();
+    return account.id() != 0
+        && !account.keys().isEmpty()
+        && account.keys().size() <= MAX_KEYS
+        && account.keys().stream()
+            .allMatch(
+                it ->
+                    it.isGroup() == account.isGroup()
+                        && it.id() != 0
+                        && CLUSTER_ID.matcher(it.home()).matches())
+        && (site.isEmpty() || PartnerSite.isValidName(site))
+        && account.history().life() >= 0
+        && account.history().ranges().stream().noneMatch(it -> it.contains(0));
+  }
+
+  static String digest(MessageLite message) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(message.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.skerry.metadata.rpc.access;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.access.RecordExchange;
+import io.skerry.metadata.command.mirror.MirrorAccess;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.mirror.AccessExchange;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.auth.Statements;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.rpc.AccessLink;
+import io.skerry.proto.types.ErrorCode;
+import java.util.function.UnaryOperator;
+
+/// The side of a link that a call names, which the caller may use.
+///
+/// @param data the local replica of the namespace's metadata group
+record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statements.Side side) {
+  /// Identifies access documents among signed statements.
+  static final String PURPOSE = "access";
+
+  static LinkContext resolve(HandlerDependencies shared, AccessLink request) {
+    BlockingPolicy.requireBlockingThread();
+    RequestResolver resolver = shared.resolver();
+    Caller caller = resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdmin();
+    String name = request.getNamespace();
+    if (RequestResolver.mirrorNamespace().filter(it -> !it.equals(name)).isPresent()) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED, "the mirror identity is restricted to another namespace");
+    }
+    Namespace namespace =
+        resolver
+            .find(rows -> rows.namespace(name))
+            .orElseThrow(
+                () ->
+                    RpcException.notFound(
+                        "unknown namespace \"" + RequestMapper.sanitize(name) + '"'));
+    GroupReplica data = resolver.replica(namespace.group());
+    Statements.Side side =
+        shared
+            .calls()
+            .read(
+                data,
+                view ->
+                    view.mirrors(namespace.id()).stream()
+                        .filter(
+                            it ->
+                                it.id().equals(request.getLinkId())
+                                    && MirrorAccess.mayUse(caller, it))
+                        .findFirst()
+                        .map(it -> Statements.Side.of(view, it))
+                        .orElseThrow(() -> RejectedException.notFound("No such mirror link")));
+    return new LinkContext(caller, namespace, data, side);
+  }
+
+  Mirror link() {
+    return side.link();
+  }
+
+  String partner() {
+    return link().config().peer().clusterId();
+  }
+
+  /// Returns whether both sides are namespaces of one cluster, and so share their accounts.
+  boolean isLocal(RootGroupSnapshot rows) {
+    return partner().equals(rows.cluster().orElseThrow().cluster());
+  }
+
+  AccessExchange exchange(RootGroupSnapshot rows) {
+    return rows.accessExchange(namespace.id(), link().id());
+  }
+
+  Command record(UnaryOperator<AccessExchange> change) {
+    return new RecordExchange(namespace.id(), link().id(), change);
+  }
+}
