@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -164,6 +165,7 @@ public final class MetadataServer implements AutoCloseable {
   private final StoreRegistry stores;
   private final AuditLog auditLog;
   private final ActivityTracker activity;
+  private final AtomicLong locationDigest = new AtomicLong();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
   private Optional<HealthCheck> healthCheck = Optional.empty();
@@ -338,7 +340,7 @@ public final class MetadataServer implements AutoCloseable {
         new Audit(config.audit(), auditLog),
         roles,
         new TrustInterceptor(tls),
-        new TrustAnnouncer(tls),
+        new TrustAnnouncer(tls, locationDigest),
         admission,
         revocations,
         peerInterceptor,
@@ -374,12 +376,20 @@ public final class MetadataServer implements AutoCloseable {
         new SignOnHandlers(shared, provider).bindService(),
         new AccessHandlers(shared).bindService(),
         new MirrorHandlers(shared).bindService(),
-        new PartnerHandlers(shared, clusterView.servers()).bindService(),
+        partnerHandlers(shared, clusterView).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared, backups.toStores())).bindService(),
         new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
         new MembershipHandlers(shared, leader).bindService());
+  }
+
+  private PartnerHandlers partnerHandlers(
+      HandlerDependencies shared, ClusterHandlers.ClusterStatus clusterView) {
+    var handlers = new PartnerHandlers(shared, clusterView.servers(), locationDigest);
+    register(new PeriodicTaskRunner(1))
+        .every(PartnerHandlers.DIGEST_INTERVAL, "locations", handlers::refreshDigest);
+    return handlers;
   }
 
   /// Adds the services that involve the other metadata servers, and starts reporting activity.

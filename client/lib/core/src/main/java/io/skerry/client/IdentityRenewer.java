@@ -103,6 +103,7 @@ public final class IdentityRenewer implements AutoCloseable {
         Skerry.connect(
             ClientConfig.of(config.cluster(), config.servers(), tls)
                 .withIdentityFiles(files)
+                .withoutFollowingMirrors()
                 .withLeaderHints(config.leaderHints())
                 .withCallTimeout(config.callTimeout()))) {
       return files.update(tls, Pem.certificates(client.cluster().renewCertificate()), tls.trust());

@@ -12,6 +12,9 @@ import java.util.ServiceLoader;
 /// A client of one cluster, and the entry point of this library. Thread-safe. All objects obtained
 /// from it share its connections and sessions. After [#close], operations on files that are still
 /// open fail.
+///
+/// A user's client follows a mirrored namespace to its new primary after a switchover or failover.
+/// Files and feeds that were open at the former primary fail with MOVED.
 public interface Skerry extends AutoCloseable {
   /// Creates a thread-safe client. No server is contacted until the first request.
   ///

@@ -1,5 +1,10 @@
 package io.skerry.metadata.rpc.admin;
 
+import io.skerry.metadata.model.namespace.Namespace;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.BindableService;
@@ -52,6 +57,9 @@ import java.util.Optional;
 
 /// gRPC handlers for what linked clusters know about each other (ADR 0053).
 public final class PartnerHandlers implements BindableService {
+  /// How often [#refreshDigest] should run. A switchover takes longer.
+  public static final Duration DIGEST_INTERVAL = Duration.ofMillis(250);
+
   private static final String PURPOSE = "site";
   private static final int MAX_STATEMENT_BYTES = 64 << 10;
 
@@ -60,8 +68,11 @@ public final class PartnerHandlers implements BindableService {
   private final Mutations mutations;
   private final Statements statements;
   private final AdvertisedServers servers;
+  private final AtomicLong announced;
 
-  public PartnerHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+  /// @param announced receives the digest of the locations
+  public PartnerHandlers(HandlerDependencies shared, AdvertisedServers servers, AtomicLong announced) {
+    this.announced = announced;
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
@@ -82,13 +93,36 @@ public final class PartnerHandlers implements BindableService {
   private LocateNamespacesReply locate(LocateNamespacesRequest request) {
     BlockingPolicy.requireBlockingThread();
     resolver.caller();
+    long digest = announced.get();
     List<NamespaceLocation> locations = new ArrayList<>();
     for (GroupReplica replica : resolver.groups().data()) {
       locations.addAll(calls.read(replica, NamespaceLocations::of));
     }
     locations.removeIf(it -> !resolver.isInScope(it.namespace()));
     locations.sort(Comparator.comparing(NamespaceLocation::namespace));
-    return PartnerMessages.message(new SiteLocations(site(), locations));
+    return PartnerMessages.message(new SiteLocations(site(), locations)).toBuilder()
+        .addAllNames(names().filter(resolver::isInScope).toList())
+        .setDigest(digest)
+        .build();
+  }
+
+  private Stream<String> names() {
+    return resolver.snapshot().namespaces().stream().map(Namespace::name).sorted();
+  }
+
+  /// Computes the digest of the locations from this server's replicas. It is 0 if there are none.
+  public void refreshDigest() {
+    List<NamespaceLocation> locations = new ArrayList<>();
+    for (GroupReplica replica : resolver.groups().data()) {
+      locations.addAll(replica.readApplied(NamespaceLocations::of));
+    }
+    if (locations.isEmpty()) {
+      announced.set(0);
+      return;
+    }
+    var all = PartnerMessages.message(new SiteLocations(site(), locations)).toBuilder();
+    byte[] bytes = all.addAllNames(names().toList()).build().toByteArray();
+    announced.set(ByteBuffer.wrap(JoinHandlers.sha256(bytes)).getLong());
   }
 
   private PartnerSite site() {

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rpc.auth;
 
+import io.skerry.proto.rpc.CallReplyBatch;
+import java.util.concurrent.atomic.AtomicLong;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -10,10 +12,9 @@ import io.skerry.metadata.rpc.MultiplexedCall;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.TrustInterceptor;
 
-/// Adds this server's trust ID to response trailers, so that clients notice a CA rotation without
-/// an extra request.
-
-public record TrustAnnouncer(MutualTls tls) implements ServerInterceptor {
+/// Adds this server's trust ID and the digest of its mirror locations to responses, so that
+/// clients notice a CA rotation, a new partner or a handover without an extra request.
+public record TrustAnnouncer(MutualTls tls, AtomicLong locations) implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
@@ -23,8 +24,19 @@ public record TrustAnnouncer(MutualTls tls) implements ServerInterceptor {
     return next.startCall(
         new SimpleForwardingServerCall<>(call) {
           @Override
+          @SuppressWarnings("unchecked") // a message's builder builds the same type
+          public void sendMessage(B message) {
+            long digest = locations.get();
+            super.sendMessage(
+                digest != 0 && message instanceof CallReplyBatch batch
+                    ? (B) batch.toBuilder().setLocations(digest).build()
+                    : message);
+          }
+
+          @Override
           public void close(Status status, Metadata trailers) {
             trailers.put(TrustInterceptor.TRAILER, tls.trustId());
+            TrustInterceptor.putLocations(trailers, locations.get());
             super.close(status, trailers);
           }
         },

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.identity;
 
+import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -53,6 +54,10 @@ public final class ActivityTracker implements ServerInterceptor {
           GatewayServiceGrpc.getRegisterGatewayMethod().getFullMethodName(),
           SyncJobServiceGrpc.getReportSyncJobMethod().getFullMethodName());
 
+  /// Always reported, so that a use after a link's creation shows that a device knows the partner.
+  private static final String LOCATE =
+      PartnerServiceGrpc.getLocateNamespacesMethod().getFullMethodName();
+
   private record Source(PeerIdentity identity, Optional<PresentedCredential> credential) {}
 
   private record Use(long atMillis, boolean reported) {}
@@ -80,7 +85,9 @@ public final class ActivityTracker implements ServerInterceptor {
         && !BACKGROUND_SERVICES.contains(String.valueOf(method.getServiceName()))
         && !BACKGROUND_METHODS.contains(method.getFullMethodName())) {
       Source source = new Source(identity, credential);
-      if (!recent.containsKey(source)) {
+      if (method.getFullMethodName().equals(LOCATE)) {
+        recent.put(source, new Use(clock.millis(), /* reported= */ false));
+      } else if (!recent.containsKey(source)) {
         recent.putIfAbsent(source, new Use(clock.millis(), /* reported= */ false));
       }
     }

@@ -1,5 +1,6 @@
 package io.skerry.client.auth;
 
+import io.skerry.client.internal.location.LocationFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.FileReplacement;
@@ -27,6 +28,17 @@ public record IdentityFiles(Path certificate, Path key, Path ca) {
   public static IdentityFiles in(Path dir) {
     return new IdentityFiles(
         dir.resolve("certificate.pem"), dir.resolve("key.pem"), dir.resolve("authority.pem"));
+  }
+
+  /// Returns the file in which clients keep the mirror partners that this identity has learned.
+  public Path locations() {
+    return certificate.resolveSibling(certificate.getFileName() + ".locations");
+  }
+
+  /// Returns whether the identity knows a mirror partner. Those accept its key even after its
+  /// certificate has expired.
+  public boolean hasPartners() {
+    return new LocationFile(locations()).read().sites().size() > 1;
   }
 
   /// Returns a source that rereads the files on each call and switches to a new certificate if it

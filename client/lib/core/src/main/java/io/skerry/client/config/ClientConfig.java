@@ -41,6 +41,8 @@ import java.util.function.Consumer;
 ///   seconds
 /// @param followerReads whether a metadata server at the client's site serves linearizable reads
 /// @param hardRetries the outage log, if calls retry indefinitely. See [#withHardRetries].
+/// @param followsMirrors whether a user's client follows the primaries of mirrored namespaces
+/// @param locationFile keeps the mirror partners between processes. See [#withLocationFile].
 public record ClientConfig(
     String cluster,
     List<String> servers,
@@ -58,7 +60,9 @@ public record ClientConfig(
     Optional<Login> login,
     Optional<IdentityFiles> identityFiles,
     boolean followerReads,
-    Optional<Consumer<String>> hardRetries) {
+    Optional<Consumer<String>> hardRetries,
+    boolean followsMirrors,
+    Optional<Path> locationFile) {
   private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int DEFAULT_PARALLELISM = 4;
   private static final long DEFAULT_MEMORY_BYTES = 64L << 20;
@@ -133,6 +137,8 @@ public record ClientConfig(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
+        true,
         Optional.empty());
   }
 
@@ -146,8 +152,7 @@ public record ClientConfig(
   /// Returns the default configuration for an access token or a workload's token. Certificates are
   /// renewed automatically.
   public static ClientConfig ofToken(Login login) {
-    return of(login.cluster(), login.servers(), login.tls())
-        .with(it -> it.login = Optional.of(login));
+    return of(login.cluster(), login.servers(), login.tls()).withLogin(login);
   }
 
   /// Returns the default configuration for an identity written by `skerry join`. The cluster ID is
@@ -170,9 +175,36 @@ public record ClientConfig(
     }
   }
 
-  /// Returns a configuration that reloads the certificate when these files change.
+  /// Returns a configuration that reloads the certificate when these files change, and keeps the
+  /// mirror partners next to them.
   public ClientConfig withIdentityFiles(IdentityFiles value) {
-    return with(it -> it.identityFiles = Optional.of(value));
+    return with(it -> it.identityFiles = Optional.of(value)).withLocationFile(value.locations());
+  }
+
+  /// Returns a configuration that stores the mirror partners and handovers that the client learns.
+  /// Without a file, a process that starts after a failover does not find the new primary. Each
+  /// credential needs its own file, which other users must not be able to change.
+  public ClientConfig withLocationFile(Path value) {
+    return with(it -> it.locationFile = Optional.of(value));
+  }
+
+  /// Returns a configuration that stays with its cluster when a mirror changes its primary, as an
+  /// administrator's always does.
+  public ClientConfig withoutFollowingMirrors() {
+    return with(it -> it.followsMirrors = false);
+  }
+
+  /// Returns a configuration with the same limits for the cluster of a login.
+  public ClientConfig withLogin(Login value) {
+    return with(
+        it -> {
+          it.cluster = value.cluster();
+          it.servers = value.servers();
+          it.tls = value.tls();
+          it.login = Optional.of(value);
+          it.identityFiles = Optional.empty();
+          it.leaderHints = LeaderHints.inMemory();
+        });
   }
 
   /// Returns a configuration with these metadata servers, as host:port.
@@ -287,7 +319,9 @@ public record ClientConfig(
         it.login,
         it.identityFiles,
         it.followerReads,
-        it.hardRetries);
+        it.hardRetries,
+        it.followsMirrors,
+        it.locationFile);
   }
 
   /// A mutable copy for the `with` methods.
@@ -309,5 +343,7 @@ public record ClientConfig(
     private Optional<IdentityFiles> identityFiles = identityFiles();
     private boolean followerReads = followerReads();
     private Optional<Consumer<String>> hardRetries = hardRetries();
+    private boolean followsMirrors = followsMirrors();
+    private Optional<Path> locationFile = locationFile();
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.client.config;
 
+import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.error.IoFailures;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -27,11 +28,14 @@ public record Identity(Path certificate, Path key, Path ca) {
   /// Loads the credentials.
   ///
   /// @throws ConfigurationException if a file is missing or invalid, or the certificate is outside
-  ///   its validity period
+  ///   its validity period and the identity knows no mirror partner
   public MutualTls load() {
     try {
       List<X509Certificate> chain = Pem.certificates(read(certificate));
-      chain.get(0).checkValidity();
+      if (chain.get(0).getNotAfter().toInstant().isAfter(Instant.now())
+          || !new IdentityFiles(certificate, key, ca).hasPartners()) {
+        chain.get(0).checkValidity();
+      }
       return new MutualTls(Pem.privateKey(read(key)), chain, TrustBundle.parse(read(ca)));
     } catch (CertificateExpiredException e) {
       throw new ConfigurationException(

@@ -1,5 +1,9 @@
 package io.skerry.client.internal;
 
+import io.skerry.client.internal.rpc.RouteGuard;
+import io.skerry.client.internal.follow.SiteConnection;
+import io.skerry.client.internal.follow.FollowingClient;
+import io.skerry.proto.types.Role;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryProvider;
@@ -39,7 +43,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Creates, owns and closes the components of one client.
-public final class ClusterConnection implements Skerry {
+public final class ClusterConnection implements SiteConnection {
+  private final ClientConfig config;
   private final ChannelPool channels;
   private final Optional<Login> login;
   private final Optional<CaRotationFollower> identity;
@@ -58,10 +63,12 @@ public final class ClusterConnection implements Skerry {
   /// For the clients of which this one is the parent.
   private final SharedThreads childThreads = SharedThreads.create();
 
-  /// The client of a gateway, whose threads and memory a client for one of its keys shares.
+  /// The client whose threads and memory this one shares: that of a gateway for one of its keys,
+  /// or that of a user's home for a mirror partner.
   private record Parent(ClusterConnection client, Supplier<MutualTls> certificates) {}
 
   private ClusterConnection(ClientConfig config, Optional<Parent> parent) {
+    this.config = config;
     diskCache = config.contentCache().map(DiskBlockCache::open);
     channels =
         parent
@@ -93,7 +100,7 @@ public final class ClusterConnection implements Skerry {
     openFiles = new OpenFileLeaseRenewer(content, threads);
     router.setHandleSource(openFiles::newestHandle);
     data = dataContext(config, content, parent.map(it -> it.client().data));
-    files = new RemoteFileSystem(calls, cluster, data, () -> gatewayCertificates(config));
+    files = new RemoteFileSystem(calls, cluster, data, this::gatewayCertificates, config.cluster());
   }
 
   private DataContext dataContext(
@@ -115,7 +122,7 @@ public final class ClusterConnection implements Skerry {
         calls.router().outages());
   }
 
-  private GatewayCertificates gatewayCertificates(ClientConfig config) {
+  private GatewayCertificates gatewayCertificates() {
     return new GatewayCertificates(
         channels,
         certificates -> {
@@ -225,6 +232,37 @@ public final class ClusterConnection implements Skerry {
     diskCache.ifPresent(DiskBlockCache::close);
   }
 
+  @Override
+  public SiteConnection connect(Login partner, RouteGuard guard) {
+    var parent = Optional.of(new Parent(this, partner::renewIfDue));
+    return new ClusterConnection(config.withLogin(partner), parent).guardedBy(guard);
+  }
+
+  private ClusterConnection guardedBy(RouteGuard guard) {
+    calls.router().setGuard(guard);
+    return this;
+  }
+
+  @Override
+  public ChannelPool channels() {
+    return channels;
+  }
+
+  @Override
+  public MetadataRouter router() {
+    return calls.router();
+  }
+
+  @Override
+  public Runnable abandon(String namespace) {
+    Runnable endSession = sessions.abandon(namespace);
+    Optional<Runnable> release = delegations.map(it -> it.abandon(namespace));
+    return () -> {
+      release.ifPresent(Runnable::run);
+      endSession.run();
+    };
+  }
+
   public MetadataCalls calls() {
     return calls;
   }
@@ -237,7 +275,12 @@ public final class ClusterConnection implements Skerry {
   public static final class Provider implements SkerryProvider {
     @Override
     public Skerry connect(ClientConfig config) {
-      return new ClusterConnection(config, Optional.empty());
+      var home = new ClusterConnection(config, Optional.empty());
+      boolean user =
+          PeerIdentity.of(config.tls().chain().get(0))
+              .filter(it -> it.role() == Role.USER)
+              .isPresent();
+      return user && config.followsMirrors() ? new FollowingClient(config, home::guardedBy) : home;
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.client.internal;
 
+import io.skerry.proto.rpc.StatRequest;
+import io.skerry.client.spi.NamespaceSite;
 import static io.skerry.client.internal.path.RemotePath.parseBelowRoot;
 import static io.skerry.client.internal.path.RemotePath.parseInNamespace;
 
@@ -123,12 +125,15 @@ final class RemoteFileSystem implements FileSystem {
   private final FileAttributes attributes;
   private final FileLocks locks;
   private final Supplier<GatewayCertificates> gateway;
+  private final String cluster;
 
   RemoteFileSystem(
       MetadataCalls calls,
       ClusterAdmin admin,
       DataContext data,
-      Supplier<GatewayCertificates> gateway) {
+      Supplier<GatewayCertificates> gateway,
+      String cluster) {
+    this.cluster = cluster;
     this.gateway = gateway;
     this.calls = calls;
     this.admin = admin;
@@ -141,7 +146,7 @@ final class RemoteFileSystem implements FileSystem {
   public FileSystem impersonate(PosixUser user) {
     MetadataCalls impersonated = calls.impersonate(user);
     return new RemoteFileSystem(
-        impersonated, admin, data.with(data.calls().with(impersonated)), gateway);
+        impersonated, admin, data.with(data.calls().with(impersonated)), gateway, cluster);
   }
 
   @Override
@@ -230,7 +235,7 @@ final class RemoteFileSystem implements FileSystem {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
       try {
-        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), LinkPolicy.NO_FOLLOW, 0));
+        roots.add(statRoot(new RemotePath(namespace.name(), List.of())));
       } catch (SkerryException e) {
         boolean deleted = e.errorCode() == ErrorCode.NOT_FOUND || e.errorCode() == ErrorCode.STALE;
         if (!deleted && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
@@ -241,6 +246,20 @@ final class RemoteFileSystem implements FileSystem {
     roots.removeIf(root -> root.name().compareTo(after) <= 0);
     roots.sort(Comparator.comparing(FileStatus::name));
     return new DirectoryPage(roots, false, "");
+  }
+
+  /// If the namespace has its primary elsewhere, this cluster's copy is enough for a listing.
+  private FileStatus statRoot(RemotePath root) throws SkerryException {
+    try {
+      return calls.stat(root, LinkPolicy.NO_FOLLOW, 0);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.MOVED) {
+        throw e;
+      }
+      var request = StatRequest.newBuilder().setFile(root.reference()).build();
+      StatReply reply = calls.queryCluster(NamespaceServiceGrpc.getStatMethod(), request);
+      return FileStatusMapper.status(root, reply.getAttributes());
+    }
   }
 
   @Override
@@ -762,6 +781,11 @@ final class RemoteFileSystem implements FileSystem {
     if (type == WriteDelegation.Source.class) {
       WriteDelegation.Source source =
           (path, onRecall) -> new RemoteWriteDelegation(data, calls, locks, path, onRecall);
+      return type.cast(source);
+    }
+    if (type == NamespaceSite.Source.class) {
+      NamespaceSite.Source source =
+          path -> new NamespaceSite(cluster, cluster, List.of(), this, () -> true);
       return type.cast(source);
     }
     if (type == Gateway.class) {

@@ -346,6 +346,15 @@ public final class Delegations implements AutoCloseable {
         new SequentialLookupDetector());
   }
 
+  /// Discards a namespace's cache at once, and returns a task that gives up its delegations.
+  public Runnable abandon(String namespace) {
+    Optional<Scope> scope = Optional.ofNullable(scopes.remove(namespace));
+    return () -> {
+      listener.ifPresent(it -> it.invalidate(namespace, List.of()));
+      scope.ifPresent(it -> it.stream().close());
+    };
+  }
+
   /// Returns the counters summed over all namespaces.
   public MetadataCacheStatistics statistics() {
     long hits = 0;

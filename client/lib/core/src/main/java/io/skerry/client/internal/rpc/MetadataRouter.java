@@ -60,6 +60,7 @@ public final class MetadataRouter {
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
 
   private volatile Function<FileRef, ByteString> handleSource = FileRef::getHandle;
+  private volatile RouteGuard guard = RouteGuard.NONE;
 
   /// Time of the last leader response, by scope.
   private final Map<String, Long> lastResponseNanos = new ConcurrentHashMap<>();
@@ -140,6 +141,20 @@ public final class MetadataRouter {
     return call(new RoutedCall<>(scope, method, request, /* mutation= */ false, deadline));
   }
 
+  /// Like [#query], but also if the scope has moved, and without telling the [RouteGuard].
+  public <Q, R> R queryUnguarded(
+      String scope, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
+      throws CallFailedException {
+    var call = new RoutedCall<>(scope, method, request, /* mutation= */ false, deadline);
+    try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
+      return retry(call, wait, new GuardedCall(RouteGuard.NONE, call), /* sentBefore= */ false);
+    }
+  }
+
+  public void setGuard(RouteGuard value) {
+    guard = value;
+  }
+
   /// Sets the source of replacements for handles that were signed with a retired MAC secret.
   /// Applications keep such handles in inode paths.
   public void setHandleSource(Function<FileRef, ByteString> source) {
@@ -163,7 +178,7 @@ public final class MetadataRouter {
 
   private <Q, R> R route(RoutedCall<Q, R> call) throws CallFailedException {
     try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
-      return retry(call, wait, /* sentBefore= */ false);
+      return retry(call, wait, new GuardedCall(guard, call), /* sentBefore= */ false);
     }
   }
 
@@ -178,11 +193,11 @@ public final class MetadataRouter {
             deadline,
             call.impersonation());
     try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
-      return retry(again, wait, /* sentBefore= */ true);
+      return retry(again, wait, new GuardedCall(guard, again), /* sentBefore= */ true);
     }
   }
 
-  private <Q, R> R retry(RoutedCall<Q, R> call, OutageMonitor.Wait wait, boolean sentBefore)
+  private <Q, R> R retry(RoutedCall<Q, R> call, OutageMonitor.Wait wait, GuardedCall guarded, boolean sentBefore)
       throws CallFailedException {
     LeaderSearch search = new LeaderSearch(candidates(call.scope()));
     Backoff backoff = new Backoff();
@@ -190,6 +205,7 @@ public final class MetadataRouter {
     int authFailures = 0;
     int redirects = 0;
     while (true) {
+      guarded.beforeAttempt(mayHaveRun);
       String server = search.next();
       RetryDecision decision;
       boolean notDeduplicated;
@@ -198,7 +214,7 @@ public final class MetadataRouter {
         R reply = attempt(server, call, ATTEMPT_MILLIS << search.timeoutCount(server));
         onSuccess(call.scope(), server);
         wait.onResponse();
-        return reply;
+        return guarded.onResult(reply);
       } catch (StatusRuntimeException e) {
         decision = RetryDecision.of(e).explainingExpiry(channels.tls().chain().get(0));
         notDeduplicated = RetryDecision.isRejectedBeforeDeduplication(e);
@@ -215,9 +231,9 @@ public final class MetadataRouter {
       if (decision.next() == Next.GIVE_UP) {
         lastResponseNanos.put(call.scope(), System.nanoTime());
         wait.onResponse();
-        throw rejection(decision, mayHaveRun, call.mutation() && notDeduplicated);
+        throw guarded.onError(rejection(decision, mayHaveRun, call.mutation() && notDeduplicated));
       }
-      requireRetryable(call, search, decision, mayHaveRun);
+      requireRetryable(guarded, search, decision, mayHaveRun);
       wait.onRetry(server + ": " + decision.code().reasonOrText(decision.message()));
       if (decision.leader().isPresent() && redirects < MAX_IMMEDIATE_REDIRECTS) {
         redirects++;
@@ -230,14 +246,14 @@ public final class MetadataRouter {
   }
 
   private void requireRetryable(
-      RoutedCall<?, ?> call, LeaderSearch search, RetryDecision decision, boolean mayHaveRun)
+      GuardedCall guarded, LeaderSearch search, RetryDecision decision, boolean mayHaveRun)
       throws CallFailedException {
+    RoutedCall<?, ?> call = guarded.call();
     if (decision.next() == Next.OTHER_SERVER_ONCE && search.allFailedPermanently()) {
-      throw new CallFailedException(
-          decision.code(),
-          decision.message() + " (tried " + search.triedServers() + ')',
-          mayHaveRun);
+      String message = decision.message() + " (tried " + search.triedServers() + ')';
+      throw guarded.onError(new CallFailedException(decision.code(), message, mayHaveRun));
     }
+    guarded.onRetry();
     if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
       throw timeoutFailure(call, search, mayHaveRun);
     }

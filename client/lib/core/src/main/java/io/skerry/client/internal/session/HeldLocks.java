@@ -25,7 +25,10 @@ public final class HeldLocks implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
   private final Map<FileId, Entry> entries = new ConcurrentHashMap<>();
-  private final AtomicLong owners = new AtomicLong();
+  
+  /// Shared, because a client has one instance for each cluster to which it has followed a mirror.
+  private static final AtomicLong OWNERS = new AtomicLong();
+
   private Optional<ScheduledThreadPoolExecutor> retryTimer = Optional.empty();
   private boolean closed;
 
@@ -261,7 +264,7 @@ public final class HeldLocks implements AutoCloseable {
 
   /// Returns an owner ID that is unique within this client.
   public long newOwner() {
-    return owners.incrementAndGet();
+    return OWNERS.incrementAndGet();
   }
 
   /// Schedules a retry, unless the client is closing, which releases its locks anyway.

@@ -408,6 +408,14 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
+  /// Discards a scope's session at once, and returns a task that ends it on the server.
+  public Runnable abandon(String scope) {
+    Optional<Session> session = Optional.ofNullable(live.get(scope));
+    session.ifPresent(this::markLost);
+    return () ->
+        session.ifPresent(it -> end(it, Deadline.after(END_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)));
+  }
+
   /// Spends up to one second ending sessions; the rest expire.
   @Override
   public void close() {
@@ -437,7 +445,7 @@ public final class Sessions implements AutoCloseable {
     try {
       var request =
           EndSessionRequest.newBuilder().setGroup(session.group()).setSession(session.id()).build();
-      router.query(session.scope(), SessionServiceGrpc.getEndSessionMethod(), request, deadline);
+      router.queryUnguarded(session.scope(), SessionServiceGrpc.getEndSessionMethod(), request, deadline);
       return true;
     } catch (CallFailedException e) {
       return e.code() == ErrorCode.SESSION_LOST;

@@ -120,7 +120,7 @@ public final class ChannelPool implements AutoCloseable {
     return tls;
   }
 
-  /// Returns what metadata servers have announced about the CA.
+  /// Returns what metadata servers have announced about the CA and their mirrors.
   public TrustObserver trust() {
     return trust;
   }
@@ -135,6 +135,16 @@ public final class ChannelPool implements AutoCloseable {
     retired.forEach(it -> it.channel().shutdownNow());
     retired = List.copyOf(open.values());
     open.clear();
+  }
+
+  /// Aborts all calls in flight, as a lost connection would.
+  public void reconnect() {
+    List<Connection> all;
+    synchronized (this) {
+      all = Stream.concat(open.values().stream(), retired.stream()).toList();
+      open.clear();
+    }
+    all.forEach(it -> it.channel().shutdownNow());
   }
 
   private synchronized Connection getOrConnect(Target target) {

@@ -1,5 +1,7 @@
 package io.skerry.client.internal.transport;
 
+import io.skerry.proto.rpc.CallReplyBatch;
+import java.util.OptionalLong;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,10 +13,17 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.skerry.transport.security.TrustInterceptor;
 
-/// Remembers the trust ID in the latest response from a metadata server. Thread-safe.
+/// Remembers the trust ID and the digest of the mirror locations in the latest response from a
+/// metadata server. Thread-safe.
 public final class TrustObserver implements ClientInterceptor {
   private volatile String id = "";
   private volatile long receivedAtNanos;
+  private volatile long locations;
+
+  /// Returns the latest digest, which is 0 without mirrors; empty before the first response.
+  public OptionalLong locations() {
+    return id.isEmpty() ? OptionalLong.empty() : OptionalLong.of(locations);
+  }
 
   /// Returns the latest ID; empty before the first response.
   public String id() {
@@ -35,10 +44,19 @@ public final class TrustObserver implements ClientInterceptor {
         super.start(
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
+              public void onMessage(R message) {
+                if (message instanceof CallReplyBatch batch) {
+                  locations = batch.getLocations();
+                }
+                super.onMessage(message);
+              }
+
+              @Override
               public void onClose(Status status, Metadata trailers) {
                 String announced = trailers.get(TrustInterceptor.TRAILER);
                 if (announced != null && !announced.isEmpty()) {
                   receivedAtNanos = System.nanoTime();
+                  locations = TrustInterceptor.locations(trailers);
                   id = announced;
                 }
                 super.onClose(status, trailers);

@@ -84,7 +84,7 @@ final class WriteDelegationLease implements AutoCloseable {
       }
       return true;
     } catch (CallFailedException e) {
-      if (e.code() == ErrorCode.LOCK_LOST) {
+      if (e.code() == ErrorCode.LOCK_LOST || e.code() == ErrorCode.MOVED) {
         ended = true;
       }
       recall();
@@ -105,7 +105,10 @@ final class WriteDelegationLease implements AutoCloseable {
       ended = true;
       return true;
     } catch (CallFailedException e) {
-      return false;
+      if (e.code() == ErrorCode.MOVED) {
+        ended = true;
+      }
+      return ended;
     }
   }
 

@@ -1,0 +1,75 @@
+package io.skerry.client.internal.rpc;
+
+import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Applies a [RouteGuard] to the attempts of one call. A call that fails with MOVED has had no
+/// effect, and can be repeated at another cluster (P8).
+final class GuardedCall {
+  private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+  private final RouteGuard guard;
+  private final RoutedCall<?, ?> call;
+  private final long tenure;
+  private final long startNanos = System.nanoTime();
+
+  GuardedCall(RouteGuard guard, RoutedCall<?, ?> call) {
+    // Only the issuer renews a certificate.
+    boolean exempt = call.method() == ClusterServiceGrpc.getRenewCertificateMethod();
+    this.guard = exempt ? RouteGuard.NONE : guard;
+    this.call = call;
+    this.tenure = this.guard.tenure(call.scope());
+  }
+
+  RoutedCall<?, ?> call() {
+    return call;
+  }
+
+  void beforeAttempt(boolean mayHaveRun) throws CallFailedException {
+    Optional<CallFailedException> moved = moved(mayHaveRun);
+    if (moved.isPresent()) {
+      throw moved.get();
+    }
+  }
+
+  /// Discards what a former primary has read. A change that it made stands.
+  <R> R onResult(R result) throws CallFailedException {
+    guard.onResponse(call.scope());
+    if (!call.mutation()) {
+      beforeAttempt(/* mayHaveRun= */ false);
+    }
+    return result;
+  }
+
+  void onRetry() {
+    if (System.nanoTime() - startNanos >= STALL_NANOS) {
+      guard.onStall();
+    }
+  }
+
+  /// Returns the error to report.
+  CallFailedException onError(CallFailedException error) {
+    if (error.code() == ErrorCode.UNAUTHENTICATED) {
+      guard.onUnauthenticated();
+    } else if (error.code() != ErrorCode.INTERNAL) {
+      guard.onResponse(call.scope());
+    }
+    // Duplicate detection precedes the check for a read-only side.
+    return moved(error.mayHaveRun() && error.code() != ErrorCode.READ_ONLY).orElse(error);
+  }
+
+  private Optional<CallFailedException> moved(boolean mayHaveRun) {
+    return guard
+        .moved(call.scope(), tenure)
+        .map(
+            reason ->
+                call.mutation() && mayHaveRun
+                    ? new CallFailedException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        reason + "; check there whether this change was applied",
+                        true)
+                    : new CallFailedException(ErrorCode.MOVED, reason, false));
+  }
+}
