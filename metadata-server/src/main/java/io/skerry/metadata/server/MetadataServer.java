@@ -1,6 +1,5 @@
 package io.skerry.metadata.server;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -133,6 +132,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;

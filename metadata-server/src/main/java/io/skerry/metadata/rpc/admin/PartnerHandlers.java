@@ -1,10 +1,5 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.metadata.model.namespace.Namespace;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.BindableService;
@@ -17,6 +12,7 @@ import io.skerry.metadata.command.mirror.UpdatePartner;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -48,12 +44,16 @@ import io.skerry.proto.types.NamespaceLocation;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.types.SiteLocations;
 import io.skerry.proto.wire.PartnerMessages;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// gRPC handlers for what linked clusters know about each other (ADR 0053).
 public final class PartnerHandlers implements BindableService {
@@ -71,7 +71,8 @@ public final class PartnerHandlers implements BindableService {
   private final AtomicLong announced;
 
   /// @param announced receives the digest of the locations
-  public PartnerHandlers(HandlerDependencies shared, AdvertisedServers servers, AtomicLong announced) {
+  public PartnerHandlers(
+      HandlerDependencies shared, AdvertisedServers servers, AtomicLong announced) {
     this.announced = announced;
     this.resolver = shared.resolver();
     this.calls = shared.calls();

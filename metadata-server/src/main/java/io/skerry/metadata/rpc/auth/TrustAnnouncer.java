@@ -1,7 +1,5 @@
 package io.skerry.metadata.rpc.auth;
 
-import io.skerry.proto.rpc.CallReplyBatch;
-import java.util.concurrent.atomic.AtomicLong;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,11 +7,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.skerry.metadata.rpc.MultiplexedCall;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.TrustInterceptor;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// Adds this server's trust ID and the digest of its mirror locations to responses, so that
-/// clients notice a CA rotation, a new partner or a handover without an extra request.
+/// Adds this server's trust ID and the digest of its mirror locations to responses, so that clients
+/// notice a CA rotation, a new partner or a handover without an extra request.
 public record TrustAnnouncer(MutualTls tls, AtomicLong locations) implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(

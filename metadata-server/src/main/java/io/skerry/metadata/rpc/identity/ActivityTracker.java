@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -12,6 +11,7 @@ import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
+import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.skerry.proto.rpc.RecordActivityRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;

@@ -100,8 +100,8 @@ public enum ErrorCode {
   /// The identity provider does not confirm the caller's account or role at present. The same
   /// certificate works again once it does, usually after the user signs in.
   SUSPENDED(66, "EACCES", Status.Code.UNAUTHENTICATED, false, "Account suspended"),
-  /// The mirror of the namespace has another primary since the file or feed was opened, or the
-  /// ID in the request was obtained. Open it again. Raised only by the client library.
+  /// The mirror of the namespace has another primary since the file or feed was opened, or the ID
+  /// in the request was obtained. Open it again. Raised only by the client library.
   MOVED(70, "ESTALE", Status.Code.FAILED_PRECONDITION, false, "Moved to another site"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 

@@ -40,6 +40,7 @@ import io.skerry.proto.rpc.SyncJobServiceOuterClass;
 import io.skerry.proto.rpc.TaskServiceOuterClass;
 import io.skerry.proto.rpc.TrashServiceOuterClass;
 import io.skerry.proto.rpc.VersionServiceOuterClass;
+import io.skerry.proto.stored.Locations;
 import io.skerry.proto.stored.Log;
 import io.skerry.proto.stored.Rows;
 import java.io.IOException;
@@ -92,6 +93,7 @@ final class MessageFormTest {
           Mirror.getDescriptor(),
           MirrorServiceOuterClass.getDescriptor(),
           PartnerServiceOuterClass.getDescriptor(),
+          Locations.getDescriptor(),
           Log.getDescriptor(),
           Rows.getDescriptor());
 

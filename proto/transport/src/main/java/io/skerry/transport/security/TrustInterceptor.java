@@ -1,12 +1,12 @@
 package io.skerry.transport.security;
 
-import java.nio.ByteBuffer;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import java.nio.ByteBuffer;
 
 /// Rejects calls on connections whose CA was retired after the handshake. Runs after
 /// [AuthorizationInterceptor]. Thread-safe.

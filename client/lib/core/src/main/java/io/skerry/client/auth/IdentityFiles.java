@@ -1,7 +1,7 @@
 package io.skerry.client.auth;
 
-import io.skerry.client.internal.location.LocationFile;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.location.LocationFile;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.FileReplacement;
 import io.skerry.proto.types.ErrorCode;

@@ -1,10 +1,18 @@
 package io.skerry.client.config;
 
 import io.skerry.client.auth.Login;
+import io.skerry.client.auth.SiteLogins;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.transport.security.AccessToken;
+import io.skerry.transport.security.WorkloadAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /// Builds a client configuration from an access token (ADR 0008) or a workload's token, without a
@@ -40,10 +48,11 @@ public final class TokenAccess {
     }
     return token
         .map(text -> config(VARIABLE, text, cluster, environment))
-        .or(() -> workload.map(it -> config(workloadLogin(it, environment), cluster, environment)));
+        .or(() -> workload.map(it -> workloadConfig(it, cluster, environment)));
   }
 
-  private static Login workloadLogin(String address, ProcessEnvironment environment) {
+  private static ClientConfig workloadConfig(
+      String address, Optional<String> cluster, ProcessEnvironment environment) {
     String file =
         environment
             .variable(WORKLOAD_FILE_VARIABLE)
@@ -52,8 +61,17 @@ public final class TokenAccess {
                     new ConfigurationException(
                         WORKLOAD_VARIABLE + " also needs " + WORKLOAD_FILE_VARIABLE));
     try {
-      return WorkloadLogin.login(address, environment.resolve(file), TIMEOUT);
-    } catch (SkerryException e) {
+      Path token = environment.resolve(file);
+      return config(
+          WorkloadAddress.parse(address).cluster(),
+          address,
+          (partner, timeout) ->
+              partner.isPresent()
+                  ? WorkloadLogin.login(address, token, partner.get(), timeout)
+                  : WorkloadLogin.login(address, token, timeout),
+          cluster,
+          environment);
+    } catch (SkerryException | IllegalArgumentException e) {
       throw new ConfigurationException(WORKLOAD_VARIABLE + ": " + e.getMessage());
     }
   }
@@ -74,18 +92,43 @@ public final class TokenAccess {
   public static ClientConfig config(
       String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {
-      return config(TokenLogin.login(token, TIMEOUT), cluster, environment);
-    } catch (SkerryException e) {
+      return config(
+          AccessToken.parse(token).joinToken().cluster(),
+          token,
+          (partner, timeout) ->
+              partner.isPresent()
+                  ? TokenLogin.login(token, partner.get(), timeout)
+                  : TokenLogin.login(token, timeout),
+          cluster,
+          environment);
+    } catch (SkerryException | IllegalArgumentException e) {
       throw new ConfigurationException(source + ": " + e.getMessage());
     }
   }
 
+  /// @param issuer the ID of the credential's cluster
   private static ClientConfig config(
-      Login login, Optional<String> cluster, ProcessEnvironment environment) {
-    ClientConfig config = ClientConfig.ofToken(login);
+      String issuer,
+      String credential,
+      SiteLogins.Attempt attempt,
+      Optional<String> cluster,
+      ProcessEnvironment environment)
+      throws SkerryException {
+    Path locations = environment.stateDirectory().resolve("locations").resolve(hash(credential));
+    Login login = SiteLogins.login(issuer, locations, TIMEOUT, attempt);
+    ClientConfig config = ClientConfig.ofToken(login).withLocationFile(locations);
     return cluster
-        .filter(name -> !name.equals(login.cluster()))
+        .filter(name -> !name.equals(issuer) && login.cluster().equals(issuer))
         .map(name -> config.withServers(new Profiles(environment).resolve(name).servers()))
         .orElse(config);
+  }
+
+  private static String hash(String credential) {
+    try {
+      byte[] text = credential.getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -1,9 +1,5 @@
 package io.skerry.client.internal;
 
-import io.skerry.client.internal.rpc.RouteGuard;
-import io.skerry.client.internal.follow.SiteConnection;
-import io.skerry.client.internal.follow.FollowingClient;
-import io.skerry.proto.types.Role;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryProvider;
@@ -23,9 +19,12 @@ import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.OpenFileLeaseRenewer;
 import io.skerry.client.internal.content.PreallocatedFiles;
 import io.skerry.client.internal.content.UnusedAllocationReleaser;
+import io.skerry.client.internal.follow.FollowingClient;
+import io.skerry.client.internal.follow.SiteConnection;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.rpc.CaRotationFollower;
 import io.skerry.client.internal.rpc.MetadataRouter;
+import io.skerry.client.internal.rpc.RouteGuard;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.client.internal.time.SharedThreads;
@@ -35,6 +34,7 @@ import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.Role;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -63,8 +63,8 @@ public final class ClusterConnection implements SiteConnection {
   /// For the clients of which this one is the parent.
   private final SharedThreads childThreads = SharedThreads.create();
 
-  /// The client whose threads and memory this one shares: that of a gateway for one of its keys,
-  /// or that of a user's home for a mirror partner.
+  /// The client whose threads and memory this one shares: that of a gateway for one of its keys, or
+  /// that of a user's home for a mirror partner.
   private record Parent(ClusterConnection client, Supplier<MutualTls> certificates) {}
 
   private ClusterConnection(ClientConfig config, Optional<Parent> parent) {

@@ -1,7 +1,5 @@
 package io.skerry.client.internal;
 
-import io.skerry.proto.rpc.StatRequest;
-import io.skerry.client.spi.NamespaceSite;
 import static io.skerry.client.internal.path.RemotePath.parseBelowRoot;
 import static io.skerry.client.internal.path.RemotePath.parseInNamespace;
 
@@ -67,6 +65,7 @@ import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.rpc.CloneFileRequest;
 import io.skerry.proto.rpc.CloneRangeRequest;
@@ -89,6 +88,7 @@ import io.skerry.proto.rpc.SetAttributesRequest;
 import io.skerry.proto.rpc.StatFileSystemReply;
 import io.skerry.proto.rpc.StatFileSystemRequest;
 import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.SummarizeTreeReply;
 import io.skerry.proto.rpc.SummarizeTreeRequest;
 import io.skerry.proto.rpc.TruncateRequest;

@@ -1,9 +1,5 @@
 package io.skerry.client.internal.follow;
 
-import io.skerry.client.internal.location.KnownLocations;
-import java.util.function.Predicate;
-import java.util.EnumMap;
-import java.util.TreeMap;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
@@ -11,8 +7,9 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.location.KnownLocations.Tenure;
 import io.skerry.client.internal.follow.SiteTracker.Target;
+import io.skerry.client.internal.location.KnownLocations;
+import io.skerry.client.internal.location.KnownLocations.Tenure;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.reflect.InvocationHandler;
@@ -21,14 +18,16 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Implements an interface of the API by calling the same method at the cluster that serves the
@@ -241,7 +240,11 @@ final class RoutingProxy implements InvocationHandler {
   }
 
   private <E, R> void send(
-      String scope, List<E> entries, List<Integer> indexes, Batch<E, R> batch, Map<Integer, R> out) {
+      String scope,
+      List<E> entries,
+      List<Integer> indexes,
+      Batch<E, R> batch,
+      Map<Integer, R> out) {
     List<Integer> remaining = indexes;
     try {
       while (!remaining.isEmpty()) {

@@ -1,10 +1,10 @@
 package io.skerry.client.internal.follow;
 
-import io.skerry.client.internal.location.Route;
-import io.skerry.client.internal.location.KnownLocations;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.location.KnownLocations;
+import io.skerry.client.internal.location.Route;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.RouteGuard;
 import io.skerry.proto.rpc.ClusterServiceGrpc;

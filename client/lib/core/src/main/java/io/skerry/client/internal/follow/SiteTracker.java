@@ -1,14 +1,14 @@
 package io.skerry.client.internal.follow;
 
-import io.skerry.client.internal.location.LocationFile;
-import io.skerry.client.internal.location.Route;
-import io.skerry.client.internal.location.KnownLocations;
 import io.grpc.Deadline;
 import io.skerry.client.auth.DeviceLogin;
 import io.skerry.client.auth.Login;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.location.KnownLocations;
 import io.skerry.client.internal.location.KnownLocations.Tenure;
+import io.skerry.client.internal.location.LocationFile;
+import io.skerry.client.internal.location.Route;
 import io.skerry.client.internal.rpc.RouteGuard;
 import io.skerry.client.internal.time.Backoff;
 import io.skerry.client.internal.time.OutageMonitor;

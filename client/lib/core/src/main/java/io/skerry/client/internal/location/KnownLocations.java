@@ -83,7 +83,8 @@ public record KnownLocations(
     answer.namespaces().forEach(it -> listed.put(it.namespace(), it));
     Map<String, Route> next = new HashMap<>(routes);
     next.entrySet()
-        .removeIf(it -> it.getValue().cluster().equals(speaker) && !listed.containsKey(it.getKey()));
+        .removeIf(
+            it -> it.getValue().cluster().equals(speaker) && !listed.containsKey(it.getKey()));
     Map<String, PartnerSite> described = new HashMap<>(sites);
     boolean mayAdd = isHome || speaker.equals(accountCluster());
     for (NamespaceLocation location : listed.values()) {

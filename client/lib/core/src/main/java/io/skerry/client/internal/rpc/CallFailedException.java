@@ -63,7 +63,8 @@ public final class CallFailedException extends Exception {
           NAME_TOO_LONG,
           SYMBOLIC_LINK_LOOP ->
           code.text();
-      case UNAVAILABLE, OUTCOME_UNKNOWN, UNAUTHENTICATED, SUSPENDED, CROSS_NAMESPACE, MOVED -> reason;
+      case UNAVAILABLE, OUTCOME_UNKNOWN, UNAUTHENTICATED, SUSPENDED, CROSS_NAMESPACE, MOVED ->
+          reason;
       case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, STALE -> code.text() + ": " + reason;
       default -> code.text() + " (" + reason + ')';
     };

@@ -197,7 +197,8 @@ public final class MetadataRouter {
     }
   }
 
-  private <Q, R> R retry(RoutedCall<Q, R> call, OutageMonitor.Wait wait, GuardedCall guarded, boolean sentBefore)
+  private <Q, R> R retry(
+      RoutedCall<Q, R> call, OutageMonitor.Wait wait, GuardedCall guarded, boolean sentBefore)
       throws CallFailedException {
     LeaderSearch search = new LeaderSearch(candidates(call.scope()));
     Backoff backoff = new Backoff();

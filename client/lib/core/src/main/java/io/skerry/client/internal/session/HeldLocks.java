@@ -25,7 +25,7 @@ public final class HeldLocks implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
   private final Map<FileId, Entry> entries = new ConcurrentHashMap<>();
-  
+
   /// Shared, because a client has one instance for each cluster to which it has followed a mirror.
   private static final AtomicLong OWNERS = new AtomicLong();
 

@@ -445,7 +445,8 @@ public final class Sessions implements AutoCloseable {
     try {
       var request =
           EndSessionRequest.newBuilder().setGroup(session.group()).setSession(session.id()).build();
-      router.queryUnguarded(session.scope(), SessionServiceGrpc.getEndSessionMethod(), request, deadline);
+      router.queryUnguarded(
+          session.scope(), SessionServiceGrpc.getEndSessionMethod(), request, deadline);
       return true;
     } catch (CallFailedException e) {
       return e.code() == ErrorCode.SESSION_LOST;

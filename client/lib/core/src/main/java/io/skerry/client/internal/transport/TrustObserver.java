@@ -1,7 +1,5 @@
 package io.skerry.client.internal.transport;
 
-import io.skerry.proto.rpc.CallReplyBatch;
-import java.util.OptionalLong;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,7 +9,9 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.transport.security.TrustInterceptor;
+import java.util.OptionalLong;
 
 /// Remembers the trust ID and the digest of the mirror locations in the latest response from a
 /// metadata server. Thread-safe.
