@@ -275,10 +275,16 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the other users who may be known as `name` at a mirror partner. A colliding name gets
-  /// a suffix, as in `NAME.SITE`.
+  /// a suffix, as in `NAME.SITE`, and the first administrators are merged whatever their names.
   public List<String> namesAtOtherSites(String name) {
-    return users.keySet().stream()
-        .filter(it -> it.startsWith(name + '.') || name.startsWith(it + '.'))
+    return users.values().stream()
+        .filter(it -> !it.name().equals(name))
+        .filter(
+            it ->
+                it.uid() == 0
+                    || it.name().startsWith(name + '.')
+                    || name.startsWith(it.name() + '.'))
+        .map(User::name)
         .toList();
   }
 

@@ -28,14 +28,16 @@ public final class CredentialImportPlanner {
 
   /// What the partner sent for one user, in the terms of this cluster.
   ///
+  /// @param revokedAtMillis the user's last revocation, by the clock of the cluster that made it
   /// @param local whether the user was created in this cluster, or merged with one that was
-  /// @param untranslated the IDs of credentials whose directory is unknown here
+  /// @param withheld the IDs of valid credentials that were not sent, or whose directory is unknown here
   /// @param lastUses of devices
   public record Holder(
       User user,
+      long revokedAtMillis,
       boolean local,
       List<Credential> credentials,
-      Set<String> untranslated,
+      Set<String> withheld,
       Set<String> revoked,
       List<Activity> lastUses,
       Optional<ProviderClaim> provider) {}
@@ -82,7 +84,7 @@ public final class CredentialImportPlanner {
           && isSource(row.origin().sources())
           && !settled.contains(row.id())) {
         Holder holder = byName.get(row.name());
-        boolean ended = holder != null && !holder.untranslated().contains(row.id());
+        boolean ended = holder != null && !holder.withheld().contains(row.id());
         steps.add(new ImportCredentials.Withdraw(row.key(), ended));
       }
     }
@@ -109,6 +111,7 @@ public final class CredentialImportPlanner {
       Credential row = byId.get(id);
       if (row != null
           && row.role() == Role.USER
+          && (holder.user().uid() != 0 || row.origin().limited())
           && row.name().equals(holder.user().name())
           && row.terms().scope().covers(link.namespace().name())
           && row.origin().covers(link.namespace().id())) {
@@ -124,7 +127,7 @@ public final class CredentialImportPlanner {
     for (Credential offered : holder.credentials()) {
       Optional<Credential> known = Optional.ofNullable(byId.get(offered.id()));
       if (!offered.isValidAt(nowMillis)
-          || offered.createdAtMillis() <= user.revokedAtMillis()
+          || offered.createdAtMillis() <= holder.revokedAtMillis()
           || history.contains(offered.id())
           || revokedIds.contains(offered.id())
           || known.filter(it -> !it.key().equals(offered.key())).isPresent()
@@ -134,7 +137,7 @@ public final class CredentialImportPlanner {
       }
       if (ImportCredentials.merged(known, offered, link.namespace().id(), link.partner())
           .isPresent()) {
-        steps.add(new ImportCredentials.Accept(user.uid(), offered));
+        steps.add(new ImportCredentials.Accept(user, offered));
       }
       holder.lastUses().stream()
           .filter(use -> use.credentialId().equals(offered.id()))
@@ -151,7 +154,7 @@ public final class CredentialImportPlanner {
         known.filter(it -> it.standing() == ProviderAccount.Standing.BLOCKED).isPresent()
             && holder
                 .provider()
-                .filter(it -> it.revokedAtMillis() < user.revokedAtMillis())
+                .filter(it -> it.revokedAtMillis() < holder.revokedAtMillis())
                 .isPresent();
     if (blockedHere || known.filter(it -> isAnotherPeers(it.sources())).isPresent()) {
       return;

@@ -34,8 +34,9 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
 
   /// Lets a credential work in the namespace.
   ///
+  /// @param user as planned; the step is dropped if the user has been revoked or replaced since
   /// @param credential its origin names only its home
-  public record Accept(int uid, Credential credential) implements Step {}
+  public record Accept(User user, Credential credential) implements Step {}
 
   /// Ends a credential's access to the namespace, and deletes it if that was its last.
   ///
@@ -77,7 +78,9 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
     if (state
             .get(User.key(offered.name()))
             .filter(
-                it -> it.uid() == step.uid() && it.revokedAtMillis() < offered.createdAtMillis())
+                it ->
+                    it.uid() == step.user().uid()
+                        && it.revokedAtMillis() == step.user().revokedAtMillis())
             .isEmpty()
         || CredentialRules.history(state, offered.name()).ids().contains(offered.id())) {
       return;

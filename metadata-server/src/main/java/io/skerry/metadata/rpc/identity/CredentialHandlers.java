@@ -43,6 +43,7 @@ import io.skerry.proto.rpc.WorkloadInfo;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.WorkloadClaims;
@@ -354,7 +355,25 @@ public final class CredentialHandlers implements BindableService {
         .filter(it -> it.expiresAtMillis() > now)
         .forEach(it -> reply.addInvitations(it.role().label() + '/' + it.name()));
     dependents.devices().forEach(it -> reply.addInvitedDevices(info(it)));
-    return reply.build();
+    return reply.addAllPrimarySites(primarySites(target)).build();
+  }
+
+  /// A revocation flows with the data, so one at a replica does not reach the primary.
+  private List<String> primarySites(Credential target) {
+    String cluster = servers.cluster();
+    return resolver.snapshot().namespaces().stream()
+        .filter(it -> target.role().isUser() && resolver.isInScope(it.name()))
+        .filter(it -> target.terms().scope().covers(it.name()) && target.origin().covers(it.id()))
+        .flatMap(
+            it ->
+                resolver.groups().group(it.group()).stream()
+                    .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream()))
+        .filter(link -> !link.role().isWritable())
+        .map(link -> link.config().peer())
+        .filter(peer -> !peer.clusterId().equals(cluster))
+        .map(MirrorConfig.Peer::siteName)
+        .distinct()
+        .toList();
   }
 
   /// A token, a key or a limited device sees only itself and what was created from it. A credential

@@ -163,7 +163,8 @@ final class CredentialCalls implements Credentials {
     return new CredentialRevocation(
         statuses(reply.getRevokedList()),
         reply.getInvitationsList(),
-        statuses(reply.getInvitedDevicesList()));
+        statuses(reply.getInvitedDevicesList()),
+        reply.getPrimarySitesList());
   }
 
   private static List<CredentialStatus> statuses(List<CredentialInfo> infos) {
