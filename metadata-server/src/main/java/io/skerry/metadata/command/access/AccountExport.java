@@ -61,7 +61,8 @@ public record AccountExport(
                 : uids.contains(it.id()));
   }
 
-  private static boolean hasAccess(User user, Namespace namespace) {
+  /// Returns whether a user has a role or a share in the namespace.
+  public static boolean hasAccess(User user, Namespace namespace) {
     Caller caller = new Caller(user.name(), user.uid(), user.gid(), user.groups(), false);
     return Permissions.hasRole(caller, namespace, NamespaceRole.READER)
         || namespace.roles().shares().stream().anyMatch(it -> caller.is(it.grantee()));

@@ -30,7 +30,8 @@ public final class CredentialImportPlanner {
   ///
   /// @param revokedAtMillis the user's last revocation, by the clock of the cluster that made it
   /// @param local whether the user was created in this cluster, or merged with one that was
-  /// @param withheld the IDs of valid credentials that were not sent, or whose directory is unknown here
+  /// @param withheld the IDs of valid credentials that were not sent, or whose directory is unknown
+  ///   here
   /// @param lastUses of devices
   public record Holder(
       User user,

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.access;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.codec.RowCodec;
+import io.skerry.metadata.command.access.AccountExport;
 import io.skerry.metadata.command.identity.CredentialRules;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Activity;
@@ -84,13 +85,16 @@ final class CredentialExport {
       var holder =
           carried.addHoldersBuilder().setUid(it.user().uid()).addAllRevokedIds(it.revoked());
       provider(it.user()).ifPresent(holder::setProvider);
+      boolean hasAccess = AccountExport.hasAccess(it.user(), source.namespace());
       int bytes = 0;
       for (Credential credential : it.credentials()) {
-        CarriedCredentialInfo info =
-            info(credential, paths, it.lastUses().getOrDefault(credential.id(), 0L));
-        bytes += info.getSerializedSize();
-        if (bytes <= MAX_BYTES_PER_USER) {
+        if (hasAccess && bytes < MAX_BYTES_PER_USER) {
+          CarriedCredentialInfo info =
+              info(credential, paths, it.lastUses().getOrDefault(credential.id(), 0L));
+          bytes += info.getSerializedSize();
           holder.addCredentials(info);
+        } else {
+          holder.addWithheldIds(credential.id());
         }
       }
     }
