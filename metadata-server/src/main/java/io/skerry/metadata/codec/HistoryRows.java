@@ -50,6 +50,7 @@ final class HistoryRows {
         .setLockedUntilMillis(r.lockedUntilMillis())
         .setSchedule(r.schedule())
         .setLastInode(r.lastInode())
+        .addAllLinks(r.links())
         .build();
   }
 
@@ -142,7 +143,8 @@ final class HistoryRows {
         r.getCreator(),
         r.getLockedUntilMillis(),
         r.getSchedule(),
-        r.getLastInode());
+        r.getLastInode(),
+        r.getLinksList());
   }
 
   private static VersionNameRow encodeName(VersionName name) {

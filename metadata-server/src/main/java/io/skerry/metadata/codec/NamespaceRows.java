@@ -19,6 +19,7 @@ import io.skerry.proto.types.VersionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -41,6 +42,8 @@ final class NamespaceRows {
                 row.setStore(it.store())
                     .setStoreName(it.storeName())
                     .setKeepLocalSeconds(it.keepLocal().map(Duration::toSeconds).orElse(-1L)));
+    r.replicaSchedule()
+        .ifPresent(it -> row.addAllReplicaSchedule(List.of(it.hourly(), it.daily(), it.weekly())));
     if (!r.roles().equals(Roles.OPEN)) {
       row.setRoles(row(r.roles()));
     }
@@ -117,7 +120,14 @@ final class NamespaceRows {
             r.getHistoryMaxRows()),
         new VersionPolicy(r.getVersions(), r.getVersionsMaxAgeSeconds()),
         tiering(r),
-        r.getCacheSitesList());
+        r.getCacheSitesList(),
+        replicaSchedule(r.getReplicaScheduleList()));
+  }
+
+  private static Optional<HistoryPolicy> replicaSchedule(List<Integer> counts) {
+    return counts.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new HistoryPolicy(counts.get(0), counts.get(1), counts.get(2), 0, 0));
   }
 
   private static Optional<Namespace.Tiering> tiering(NamespaceRow r) {
@@ -134,6 +144,7 @@ final class NamespaceRows {
         .addAllUsers(rows(roles.users()))
         .addAllGroups(rows(roles.groups()))
         .setLinksForbidden(!roles.linksAllowed())
+        .addAllAudience(roles.audience())
         .addAllShares(roles.shares().stream().map(NamespaceRows::row).toList())
         .build();
   }
@@ -150,7 +161,8 @@ final class NamespaceRows {
         byId(r.getUsersList()),
         byId(r.getGroupsList()),
         r.getSharesList().stream().map(NamespaceRows::share).toList(),
-        !r.getLinksForbidden());
+        !r.getLinksForbidden(),
+        Set.copyOf(r.getAudienceList()));
   }
 
   private static ShareRow row(Share share) {

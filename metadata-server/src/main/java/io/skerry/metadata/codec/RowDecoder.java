@@ -284,7 +284,10 @@ final class RowDecoder {
             r.getWrittenNanos() == 0
                 ? LastWrite.UNKNOWN
                 : new LastWrite(r.getWriterUid(), r.getWrittenNanos(), r.getWriterSession()),
-            r.hasObject() ? ObjectRows.attributes(r.getObject()) : ObjectAttributes.NONE));
+            r.hasObject() ? ObjectRows.attributes(r.getObject()) : ObjectAttributes.NONE,
+            r.getLimitBytes() == 0 && r.getLimitInodes() == 0
+                ? InodeExtras.Limits.NONE
+                : new InodeExtras.Limits(r.getLimitBytes(), r.getLimitInodes())));
   }
 
   private static Row dentry(DentryRow r) {

@@ -365,6 +365,8 @@ final class RowEncoder {
         .setName(r.extras().name())
         .setTrashWatermark(r.extras().trashWatermark())
         .setQuota(r.extras().quota())
+        .setLimitBytes(r.extras().limits().bytes())
+        .setLimitInodes(r.extras().limits().inodes())
         .setLayoutVersion(r.extras().layout())
         .setKeyExposed(r.extras().keyExposed())
         .setAppends(r.extras().appends())

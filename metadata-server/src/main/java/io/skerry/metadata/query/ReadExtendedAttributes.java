@@ -4,6 +4,7 @@ import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
+import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -13,6 +14,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lists an inode's extended attributes or reads one value.
 ///
@@ -22,9 +24,16 @@ public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<
   public List<ExtendedAttribute> execute(StateReader live) throws RejectedException {
     StateReader state = HistoryView.of(live);
     Inode inode = new PathWalk(state, caller).lookUp(target);
+    Optional<ExtendedAttribute> system = SystemAttribute.read(state, caller, inode);
     if (name.isEmpty()) {
-      return state.scan(
-          ExtendedAttribute.of(inode.namespace(), inode.id()), ExtendedAttributes.MAX_TOTAL_BYTES);
+      List<ExtendedAttribute> stored =
+          state.scan(
+              ExtendedAttribute.of(inode.namespace(), inode.id()),
+              ExtendedAttributes.MAX_TOTAL_BYTES);
+      return Stream.concat(system.stream(), stored.stream()).toList();
+    }
+    if (caller.isMirror() && name.get().equals(SystemAttribute.NAME)) {
+      return List.of(system.orElseThrow(() -> new RejectedException(ErrorCode.NO_DATA)));
     }
     ExtendedAttributes.requireName(name.get());
     Permissions.require(state, caller, inode, Permissions.READ);

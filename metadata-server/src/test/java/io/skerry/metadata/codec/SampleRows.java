@@ -288,7 +288,8 @@ public final class SampleRows {
                   0,
                   0,
                   new LastWrite(1000, 55, 3),
-                  ObjectAttributes.NONE)),
+                  ObjectAttributes.NONE,
+                  new InodeExtras.Limits(1 << 30, 1_000))),
           INODE.withObject(
               new ObjectAttributes(
                   "e-2",
@@ -492,7 +493,8 @@ public final class SampleRows {
               new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000),
               new VersionPolicy(100, 86_400),
               Optional.of(new Namespace.Tiering(3, "cold", Optional.of(Duration.ZERO))),
-              List.of("c")),
+              List.of("c"),
+              Optional.of(new HistoryPolicy(0, 7, 0, 0, 0))),
           new Node(
               4,
               "s4",
@@ -680,7 +682,7 @@ public final class SampleRows {
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
           new MacRotation(MacRotation.Phase.OVERLAP, 5, 7, List.of("ab")),
-          new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44),
+          new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44, List.of("link")),
           new FileVersion(
               3,
               new InodeId(17),

@@ -157,6 +157,7 @@ final class LinkSession implements Closeable {
                 Stream.of(error, relayError, access.failure())
                     .filter(it -> !it.isEmpty())
                     .findFirst())
+        .or(rounds.snapshots()::problem)
         .orElseGet(verifier::failure);
   }
 
@@ -200,6 +201,13 @@ final class LinkSession implements Closeable {
       throws IOException, InterruptedException {
     repeat("log", this::logProblem);
     repeat("access", this::relayAccess);
+    repeat(
+        "snapshots",
+        () -> {
+          if (isUsable()) {
+            rounds.snapshots().poll();
+          }
+        });
     repeat("sites", this::relaySites);
     repeat(
         "verifier",
@@ -290,8 +298,8 @@ final class LinkSession implements Closeable {
     if (rounds.needsRepair() || link.local().row().epoch() != link.remote().row().epoch()) {
       schedule.request();
     }
-    long delay =
-        schedule.delay(now(), link.rows().settings().interval().toMillis(), progress.hasChanges());
+    boolean changed = progress.hasChanges() || rounds.snapshots().hasChanges();
+    long delay = schedule.delay(now(), link.rows().settings().interval().toMillis(), changed);
     if (delay <= 0) {
       round(step);
     }

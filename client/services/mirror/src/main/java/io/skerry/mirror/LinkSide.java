@@ -1,6 +1,7 @@
 package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.SnapshotStatus;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirroredAccess;
 import io.skerry.client.admin.Mirrors;
@@ -12,9 +13,11 @@ import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.AccountTranslation;
+import io.skerry.proto.types.SnapshotOriginal;
 import io.skerry.sync.namespace.MirrorSide;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -138,9 +141,20 @@ final class LinkSide {
     return mirrors.createSnapshot(namespace, id, retained);
   }
 
+  List<SnapshotStatus> snapshots() throws SkerryException {
+    return client.files().snapshots().list(namespace);
+  }
+
   boolean hasSnapshot(String name) throws SkerryException {
-    return client.files().snapshots().list(namespace).stream()
-        .anyMatch(it -> it.name().equals(name));
+    return snapshots().stream().anyMatch(it -> it.name().equals(name));
+  }
+
+  void copySnapshot(SnapshotOriginal original) throws SkerryException {
+    mirrors.copySnapshot(namespace, id, original);
+  }
+
+  void followSnapshots(List<SnapshotOriginal> originals) throws SkerryException {
+    mirrors.followSnapshots(namespace, id, originals);
   }
 
   /// Takes an ordinary snapshot, which the service cannot delete, unless it has already done so.

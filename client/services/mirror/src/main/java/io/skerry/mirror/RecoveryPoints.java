@@ -1,5 +1,6 @@
 package io.skerry.mirror;
 
+import io.skerry.client.SnapshotStatus;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorRecoveryPoint;
@@ -7,6 +8,7 @@ import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,6 +21,7 @@ final class RecoveryPoints {
   }
 
   private final Link link;
+  private final SnapshotCopier snapshots;
 
   /// Held while a recovery point is replaced or pinned.
   private final Object retention = new Object();
@@ -28,6 +31,11 @@ final class RecoveryPoints {
 
   RecoveryPoints(Link link) {
     this.link = link;
+    this.snapshots = new SnapshotCopier(link);
+  }
+
+  SnapshotCopier snapshots() {
+    return snapshots;
   }
 
   /// Replicates a new snapshot of `from`. If that is complete, it becomes the recovery point.
@@ -43,10 +51,13 @@ final class RecoveryPoints {
     MirrorRecoveryPoint point = source.createSnapshot(retained);
     attempted = Optional.of(point.snapshot());
     // Checked after the snapshot was taken, because a rollback can happen between any two calls.
-    if (common.isPresent() && !source.hasSnapshot(common.get())) {
+    List<SnapshotStatus> all = source.snapshots();
+    if (common.isPresent()
+        && all.stream().map(SnapshotStatus::name).noneMatch(common.get()::equals)) {
       prepareOverwrite(from, common.get());
       common = Optional.empty();
     }
+    snapshots.copy(from, all, point.snapshot(), common, replication);
     SyncReport report = replication.run(point.snapshot(), common);
     if (report.isComplete()) {
       commit(source, target, point);

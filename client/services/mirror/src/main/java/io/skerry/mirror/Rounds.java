@@ -176,6 +176,10 @@ final class Rounds implements Closeable {
     divergent.addAll(paths);
   }
 
+  SnapshotCopier snapshots() {
+    return recoveryPoints.snapshots();
+  }
+
   boolean needsRepair() {
     return !divergent.isEmpty();
   }

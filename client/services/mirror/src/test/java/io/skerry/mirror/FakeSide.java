@@ -116,6 +116,8 @@ final class FakeSide {
                 args -> createSnapshot((Set<?>) args[2]),
                 "commitRecoveryPoint",
                 args -> commit((MirrorRecoveryPoint) args[2], (Set<?>) args[3]),
+                "followSnapshots",
+                _ -> true,
                 "delete",
                 _ -> deleted = true));
     var caller =

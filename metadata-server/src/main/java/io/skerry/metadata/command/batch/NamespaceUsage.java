@@ -11,6 +11,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.extent.Fragmentation;
 import io.skerry.metadata.rules.extent.Holes;
 import io.skerry.metadata.rules.inode.ChangeTimes;
@@ -143,7 +144,8 @@ final class NamespaceUsage {
   }
 
   /// While a quota rejects a command, evicts staged files and then trash entries, and executes the
-  /// command again.
+  /// command again. A mirror replica then exceeds the quota rather than fall behind: the primary
+  /// has enforced it, and a copy needs space for two versions of a file.
   ///
   /// @param rejected the rejected command's changes
   /// @param overlay receives the evictions and, if the command then succeeds, its changes
@@ -157,7 +159,13 @@ final class NamespaceUsage {
       if (eviction.isEmpty()
           || evicted == MAX_EVICTIONS
           || overlay.size() >= StagedFiles.MAX_CHANGED_ROWS) {
-        return TrashReclamation.retry(command, outcome, overlay);
+        outcome = TrashReclamation.retry(command, outcome, overlay);
+        if (!exceedsQuota(outcome) || !changesReplica(attempt, overlay)) {
+          return outcome;
+        }
+        attempt = new Overlay(overlay);
+        outcome = apply(command, attempt, overlay, /* enforce= */ false);
+        break;
       }
       Overlay freed = new Overlay(overlay);
       if (apply(eviction.get(), freed, overlay) instanceof Outcome.Done) {
@@ -170,6 +178,12 @@ final class NamespaceUsage {
       overlay.merge(attempt);
     }
     return outcome;
+  }
+
+  private static boolean changesReplica(Overlay changes, StateReader before) {
+    return latestInode(changes)
+        .filter(it -> Namespaces.isReplica(before, it.namespace()))
+        .isPresent();
   }
 
   private static boolean exceedsQuota(Outcome outcome) {

@@ -8,6 +8,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -47,6 +48,9 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
           "Use the namespace quota for a root directory: skerry namespace set NAME"
               + " quota-bytes=SIZE");
     }
+    var recorded = new InodeExtras.Limits(limits.bytes(), limits.inodes());
+    inode = inode.withExtras(inode.extras().withLimits(recorded));
+    state.put(inode);
     Optional<DirectoryQuota> existing =
         state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
     if (existing.isPresent()) {

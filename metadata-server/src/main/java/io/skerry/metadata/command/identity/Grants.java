@@ -44,7 +44,7 @@ final class Grants {
   private static boolean hasOwner(Namespace namespace, List<User> users) {
     return users.stream()
         .filter(it -> !it.isMirror())
-        .map(it -> new Caller(it.name(), it.uid(), it.gid(), it.groups(), false))
+        .map(Caller::of)
         .anyMatch(it -> Permissions.hasRole(it, namespace, NamespaceRole.OWNER));
   }
 }

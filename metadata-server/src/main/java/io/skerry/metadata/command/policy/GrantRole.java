@@ -20,6 +20,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.NamespaceRole;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Sets a grantee's role in a namespace, replacing any previous one. Outcome: the namespace ID.
 ///
@@ -55,7 +57,12 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
 
   private Roles updatedRoles(Overlay state, Namespace namespace) throws RejectedException {
     if (grantee.equals(EVERYBODY)) {
-      return withDefaultRole(namespace.roles(), role);
+      // Only an administrator opens a namespace of another cluster to this cluster's users.
+      Set<String> audience = new TreeSet<>(namespace.roles().audience());
+      if (caller.isAdministrator() && role != NamespaceRole.NONE) {
+        audience.add(Roles.LOCAL);
+      }
+      return withDefaultRole(namespace.roles(), role).withAudience(audience);
     }
     if (grantee.startsWith(USER)) {
       User user =

@@ -131,14 +131,13 @@ public record SetShare(
   private NamespaceRole granteeRole(Overlay state, Namespace row) {
     Roles roles = row.roles();
     if (grantee.tag() == Acl.Tag.GROUP) {
-      return roles.defaultRole().max(roles.groups().getOrDefault(grantee.id(), NamespaceRole.NONE));
+      return roles
+          .defaultRoleAt(caller.homes())
+          .max(roles.groups().getOrDefault(grantee.id(), NamespaceRole.NONE));
     }
     return state
         .get(User.key(caller.names().user(grantee.id())))
-        .map(
-            it ->
-                Permissions.role(
-                    new Caller(it.name(), it.uid(), it.gid(), it.groups(), false), row))
+        .map(it -> Permissions.role(Caller.of(it), row))
         .orElse(roles.defaultRole());
   }
 

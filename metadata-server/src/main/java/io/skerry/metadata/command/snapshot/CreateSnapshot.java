@@ -26,9 +26,11 @@ public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name n
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = SnapshotRules.requireOwner(state, caller, namespace);
     SnapshotRules.requireAvailable(state, namespace, name);
-    SnapshotRules.requireSlot(state, row, 0);
+    SnapshotRules.requireUnreserved(caller, name);
+    boolean reserve = caller.superuser() && !state.mirrors(namespace).isEmpty();
+    SnapshotRules.requireSlot(state, row, reserve ? SnapshotRules.RESERVED_SNAPSHOTS : 0);
     // A restore starts with a snapshot, and must be possible after ransomware has filled history.
-    if (!caller.isAdministrator()) {
+    if (!caller.superuser()) {
       SnapshotRules.requireSpace(state, row);
     }
     state.dependOnAllFiles(namespace);

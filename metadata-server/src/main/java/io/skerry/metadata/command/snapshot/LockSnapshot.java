@@ -19,7 +19,7 @@ import java.time.Duration;
 public record LockSnapshot(
     long nowMillis, Caller caller, int namespace, Name name, long untilMillis)
     implements ClientCommand {
-  private static final Duration MAX_DURATION = Duration.ofDays(36_525);
+  static final Duration MAX_DURATION = Duration.ofDays(36_525);
 
   @Override
   public CommandProperties properties() {

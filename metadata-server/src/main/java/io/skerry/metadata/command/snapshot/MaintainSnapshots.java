@@ -3,6 +3,7 @@ package io.skerry.metadata.command.snapshot;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -10,17 +11,26 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.Name;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Releases a namespace's expired locks, takes the scheduled snapshots that are due, and deletes
 /// those beyond the retention counts. Idempotent. Retention counts generations rather than time, so
 /// downtime or a clock jump displaces at most one snapshot of each schedule.
 ///
+/// A mirror replica takes only the snapshots of its own schedule, under names that no copy of the
+/// primary's can have. Copies never displace them.
+///
 /// @param nowNanos must come from a clock that is trusted for expiry
 public record MaintainSnapshots(long nowNanos, int namespace) implements Command {
+  static final String REPLICA_SUFFIX = "-replica";
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
@@ -33,7 +43,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
       takeIfDue(state, row, schedule);
       List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace);
       for (Snapshot snapshot :
-          surplus(snapshots, schedule, schedule.retainedCount(row.history()))) {
+          surplus(state, snapshots, schedule, schedule.retainedCount(row.history()))) {
         RestorePoints.delete(state, snapshot);
       }
     }
@@ -52,7 +62,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
     if (canTake(state, row, schedule)) {
       Snapshot taken =
           RestorePoints.createSnapshot(
-              state, namespace, schedule.nameAt(nowNanos), Caller.SERVICE.principal(), nowNanos);
+              state, namespace, name(state, schedule), Caller.SERVICE.principal(), nowNanos);
       RestorePoints.update(state, taken.withSchedule(schedule.tag()));
     }
   }
@@ -65,7 +75,8 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
             : RestorePoints.snapshots(state, namespace);
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
       if (canTake(state, row, schedule)
-          || !surplus(snapshots, schedule, schedule.retainedCount(row.history())).isEmpty()) {
+          || !surplus(state, snapshots, schedule, schedule.retainedCount(row.history()))
+              .isEmpty()) {
         return true;
       }
     }
@@ -82,7 +93,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
 
   private Optional<String> refusal(StateReader state, Namespace row, SnapshotSchedule schedule) {
     int kept = schedule.retainedCount(row.history()) - 1;
-    int replaced = surplus(RestorePoints.snapshots(state, namespace), schedule, kept).size();
+    int replaced = surplus(state, RestorePoints.snapshots(state, namespace), schedule, kept).size();
     try {
       SnapshotRules.requireCapacity(state, row, replaced);
       return Optional.empty();
@@ -99,8 +110,17 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
   }
 
   private boolean isDue(StateReader state, Namespace row, SnapshotSchedule schedule) {
-    return schedule.retainedCount(row.history()) > 0
-        && RestorePoints.snapshotByName(state, namespace, schedule.nameAt(nowNanos)).isEmpty();
+    HistoryPolicy active =
+        row.replicaSchedule()
+            .filter(_ -> Namespaces.isReplica(state, namespace))
+            .orElse(row.history());
+    return schedule.retainedCount(active) > 0
+        && RestorePoints.snapshotByName(state, namespace, name(state, schedule)).isEmpty();
+  }
+
+  private Name name(StateReader state, SnapshotSchedule schedule) {
+    Name name = schedule.nameAt(nowNanos);
+    return Namespaces.isReplica(state, namespace) ? new Name(name.value() + REPLICA_SUFFIX) : name;
   }
 
   private boolean hasExpiredLock(Snapshot snapshot) {
@@ -108,12 +128,17 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
         && snapshot.lockedUntilMillis() <= Duration.ofNanos(nowNanos).toMillis();
   }
 
-  private static List<Snapshot> surplus(
-      List<Snapshot> newestFirst, SnapshotSchedule schedule, int kept) {
-    String tag = schedule.tag();
-    return newestFirst.stream()
-        .filter(it -> it.schedule().equals(tag))
-        .skip(kept)
+  /// A replica leaves the deletion of copies to its link.
+  private List<Snapshot> surplus(
+      StateReader state, List<Snapshot> newestFirst, SnapshotSchedule schedule, int kept) {
+    List<Snapshot> all =
+        newestFirst.stream().filter(it -> it.schedule().equals(schedule.tag())).toList();
+    Predicate<Snapshot> own = it -> !it.creator().startsWith(Role.MIRROR.label() + '/');
+    Stream<Snapshot> copies =
+        Namespaces.isReplica(state, namespace)
+            ? Stream.empty()
+            : all.stream().skip(kept).filter(own.negate());
+    return Stream.concat(all.stream().filter(own).skip(kept), copies)
         .filter(it -> !it.isLocked())
         .toList();
   }

@@ -24,9 +24,10 @@ public record RenameSnapshot(Caller caller, int namespace, Name name, Name targe
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    SnapshotRules.requireOwner(state, caller, namespace);
+    SnapshotRules.requireMayChange(state, caller, namespace);
     Snapshot snapshot = SnapshotRules.requireUnlocked(state, namespace, name);
     if (!target.equals(name)) {
+      SnapshotRules.requireUnreserved(caller, target);
       SnapshotRules.requireAvailable(state, namespace, target);
       RestorePoints.update(state, snapshot.withName(target).withSchedule(""));
     }

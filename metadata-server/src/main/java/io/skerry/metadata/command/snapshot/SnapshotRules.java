@@ -10,6 +10,7 @@ import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -20,12 +21,38 @@ import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /// The checks that the snapshot commands share.
 final class SnapshotRules {
   static final int MAX_SNAPSHOTS = 1_024;
 
+  /// Slots that users cannot take from the snapshots that precede a failover, failback or resync.
+  static final int RESERVED_SNAPSHOTS = 16;
+
+  private static final List<String> SAFETY_PREFIXES = List.of("before-resync-", "before-failback-");
+
   private SnapshotRules() {}
+
+  /// Checks that the caller may delete or rename snapshots. A link can make anybody an owner of its
+  /// replica, so that role must not suffice there.
+  static void requireMayChange(StateReader state, Caller caller, int namespace)
+      throws RejectedException {
+    requireOwner(state, caller, namespace);
+    if (!caller.isAdministrator() && Namespaces.isReplica(state, namespace)) {
+      throw notPermitted(
+          "Only an administrator can delete or rename the snapshots of a mirror replica; copied"
+              + " snapshots follow those of the primary");
+    }
+  }
+
+  /// Keeps a user from taking a name that a mirror will need.
+  static void requireUnreserved(Caller caller, Name name) throws RejectedException {
+    for (String prefix : caller.superuser() ? List.<String>of() : SAFETY_PREFIXES) {
+      rejectPrefix(name, prefix, "mirrors");
+    }
+  }
 
   static Namespace requireOwner(StateReader state, Caller caller, int namespace)
       throws RejectedException {
@@ -65,6 +92,13 @@ final class SnapshotRules {
   /// Checks that a user may give this name to a snapshot.
   static void requireAvailable(StateReader state, int namespace, Name name)
       throws RejectedException {
+    requireAvailable(state, namespace, name, Optional.empty());
+  }
+
+  /// @param permitted a schedule whose prefix the name may have
+  static void requireAvailable(
+      StateReader state, int namespace, Name name, Optional<SnapshotSchedule> permitted)
+      throws RejectedException {
     if (name.value().chars().anyMatch(Character::isISOControl)) {
       throw invalid("Invalid snapshot name: control characters are not allowed");
     }
@@ -74,7 +108,9 @@ final class SnapshotRules {
       rejectPrefix(name, kind.prefix(), "asynchronous sites");
     }
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
-      rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
+      if (!permitted.equals(Optional.of(schedule))) {
+        rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
+      }
     }
     if (RestorePoints.snapshotByName(state, namespace, name).isPresent()) {
       throw alreadyExists("Snapshot \"" + name + "\" already exists");
@@ -95,7 +131,10 @@ final class SnapshotRules {
   static void requireCapacity(StateReader state, Namespace namespace, int replaced)
       throws RejectedException {
     requireSlot(state, namespace, replaced);
-    requireSpace(state, namespace);
+    // The primary sets a replica's limits, which must not suspend the replica's own schedule.
+    if (!Namespaces.isReplica(state, namespace.id())) {
+      requireSpace(state, namespace);
+    }
   }
 
   /// Like [#requireCapacity], but ignores the limits on the size of history.
@@ -103,11 +142,21 @@ final class SnapshotRules {
       throws RejectedException {
     RestorePoints.requireSupported(state);
     long snapshots = countOwn(state, namespace.id());
+    if (snapshots - replaced >= MAX_SNAPSHOTS && Namespaces.isReplica(state, namespace.id())) {
+      snapshots -= countCopied(state, namespace.id());
+    }
     if (snapshots - replaced >= MAX_SNAPSHOTS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
           "The limit of " + MAX_SNAPSHOTS + " snapshots is reached; delete a snapshot first");
     }
+  }
+
+  /// Returns the number of snapshots that have a counterpart at another side of a mirror.
+  static long countCopied(StateReader state, int namespace) {
+    return RestorePoints.snapshots(state, namespace).stream()
+        .filter(it -> !it.links().isEmpty())
+        .count();
   }
 
   /// Returns the number of snapshots that belong to no mirror.

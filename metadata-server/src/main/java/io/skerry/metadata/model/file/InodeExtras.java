@@ -17,6 +17,8 @@ package io.skerry.metadata.model.file;
 /// @param holeBytes lower bound on the number of the file's bytes that no extent covers
 /// @param lastWrite the author of a file's content
 /// @param object the fields for S3 clients
+/// @param limits those of the directory's own `DirectoryQuota`, repeated here so that snapshots
+///   record them and mirrors copy them
 public record InodeExtras(
     long device,
     long acl,
@@ -30,8 +32,14 @@ public record InodeExtras(
     long appends,
     long holeBytes,
     LastWrite lastWrite,
-    ObjectAttributes object) {
+    ObjectAttributes object,
+    Limits limits) {
   public static final InodeExtras NONE = of(0, 0, 0);
+
+  /// A directory's quota, where 0 means unlimited.
+  public record Limits(long bytes, long inodes) {
+    public static final Limits NONE = new Limits(0, 0);
+  }
 
   /// Creates the extras of a new inode.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
@@ -48,7 +56,8 @@ public record InodeExtras(
         0,
         0,
         LastWrite.UNKNOWN,
-        ObjectAttributes.NONE);
+        ObjectAttributes.NONE,
+        Limits.NONE);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -84,6 +93,12 @@ public record InodeExtras(
   public InodeExtras withQuota(long changed) {
     Copy copy = new Copy();
     copy.quota = changed;
+    return copy.build();
+  }
+
+  public InodeExtras withLimits(Limits changed) {
+    Copy copy = new Copy();
+    copy.limits = changed;
     return copy.build();
   }
 
@@ -148,6 +163,7 @@ public record InodeExtras(
     long holeBytes = holeBytes();
     LastWrite lastWrite = lastWrite();
     ObjectAttributes object = object();
+    Limits limits = limits();
 
     InodeExtras build() {
       return new InodeExtras(
@@ -163,7 +179,8 @@ public record InodeExtras(
           appends,
           holeBytes,
           lastWrite,
-          object);
+          object,
+          limits);
     }
   }
 }

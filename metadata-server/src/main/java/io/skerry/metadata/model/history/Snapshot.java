@@ -14,6 +14,8 @@ import java.util.List;
 /// @param lockedUntilMillis the time before which it cannot be deleted; 0 if it is not locked
 /// @param schedule the schedule that created it; empty if a user did
 /// @param lastInode the highest inode number issued or reserved before it was created
+/// @param links the IDs of the mirror links that have copied it, from or to this side. While this
+///   side is their replica, they delete it with its counterpart.
 public record Snapshot(
     int namespace,
     long generation,
@@ -23,8 +25,13 @@ public record Snapshot(
     String creator,
     long lockedUntilMillis,
     String schedule,
-    long lastInode)
+    long lastInode,
+    List<String> links)
     implements RestorePoint {
+  public Snapshot {
+    links = List.copyOf(links);
+  }
+
   public static RowKey<Snapshot> key(int namespace, long generation) {
     return new KeyBytes().int32(namespace).int64(~generation).key(Table.SNAPSHOT);
   }
@@ -66,12 +73,36 @@ public record Snapshot(
         creator,
         lockedUntilMillis,
         schedule,
-        lastInode);
+        lastInode,
+        links);
   }
 
   public Snapshot withLockedUntil(long millis) {
     return new Snapshot(
-        namespace, generation, view, name, createdNanos, creator, millis, schedule, lastInode);
+        namespace,
+        generation,
+        view,
+        name,
+        createdNanos,
+        creator,
+        millis,
+        schedule,
+        lastInode,
+        links);
+  }
+
+  public Snapshot withLinks(List<String> changed) {
+    return new Snapshot(
+        namespace,
+        generation,
+        view,
+        name,
+        createdNanos,
+        creator,
+        lockedUntilMillis,
+        schedule,
+        lastInode,
+        changed);
   }
 
   public Snapshot withSchedule(String changed) {
@@ -84,6 +115,7 @@ public record Snapshot(
         creator,
         lockedUntilMillis,
         changed,
-        lastInode);
+        lastInode,
+        links);
   }
 }

@@ -31,6 +31,8 @@ import java.util.Optional;
 /// @param versions the retention of file versions
 /// @param tiering empty if chunks are not copied to an external store
 /// @param cacheSites sites outside the site constraint that may cache the data
+/// @param replicaSchedule the snapshots that this cluster takes itself while the namespace is a
+///   mirror replica; empty if no link has changed `history`, which then applies
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -49,7 +51,8 @@ public record Namespace(
     HistoryPolicy history,
     VersionPolicy versions,
     Optional<Tiering> tiering,
-    List<String> cacheSites)
+    List<String> cacheSites,
+    Optional<HistoryPolicy> replicaSchedule)
     implements Row {
   public Namespace {
     cacheSites = List.copyOf(cacheSites);
@@ -83,7 +86,8 @@ public record Namespace(
         HistoryPolicy.NONE,
         VersionPolicy.DISABLED,
         Optional.empty(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   /// Returns whether the storage nodes of a site may serve and cache chunks that they do not store.
@@ -296,6 +300,19 @@ public record Namespace(
     return copy.build();
   }
 
+  public Namespace withReplicaSchedule(HistoryPolicy changed) {
+    Copy copy = new Copy();
+    copy.replicaSchedule = Optional.of(changed);
+    return copy.build();
+  }
+
+  public Namespace withOwner(int changedUid, int changedGid) {
+    Copy copy = new Copy();
+    copy.uid = changedUid;
+    copy.gid = changedGid;
+    return copy.build();
+  }
+
   public Namespace withVersions(VersionPolicy changed) {
     Copy copy = new Copy();
     copy.versions = changed;
@@ -382,6 +399,7 @@ public record Namespace(
         && versions.equals(n.versions)
         && tiering.equals(n.tiering)
         && cacheSites.equals(n.cacheSites)
+        && replicaSchedule.equals(n.replicaSchedule)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -397,6 +415,8 @@ public record Namespace(
 
   /// A mutable copy of the components that the `with` methods change.
   private final class Copy {
+    int uid = uid();
+    int gid = gid();
     Policy policy = policy();
     byte[] wrappedKey = wrappedKey();
     int keyVersion = keyVersion();
@@ -408,6 +428,7 @@ public record Namespace(
     VersionPolicy versions = versions();
     Optional<Tiering> tiering = tiering();
     List<String> cacheSites = cacheSites();
+    Optional<HistoryPolicy> replicaSchedule = replicaSchedule();
 
     Namespace build() {
       return new Namespace(
@@ -427,7 +448,8 @@ public record Namespace(
           history,
           versions,
           tiering,
-          cacheSites);
+          cacheSites,
+          replicaSchedule);
     }
   }
 }

@@ -6,22 +6,29 @@ import io.skerry.proto.types.NamespaceRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The role assignments of a namespace (ADR 0007). If several match a caller, the highest applies.
 ///
-/// @param defaultRole the role of every user of the cluster
+/// @param defaultRole the role of everybody in the audience
 /// @param users roles by uid
 /// @param groups roles by gid
 /// @param shares the grants that are limited to a directory, in the order of their creation
 /// @param linksAllowed whether share links may give access to people without an account
+/// @param audience the IDs of the clusters whose users have the default role, or [#LOCAL]
 public record Roles(
     NamespaceRole defaultRole,
     SortedMap<Integer, NamespaceRole> users,
     SortedMap<Integer, NamespaceRole> groups,
     List<Share> shares,
-    boolean linksAllowed) {
+    boolean linksAllowed,
+    Set<String> audience) {
+  /// Stands for this cluster in an audience.
+  public static final String LOCAL = "";
+
   /// No restrictions beyond modes and ACLs.
   public static final Roles OPEN =
       new Roles(NamespaceRole.WRITER, new TreeMap<>(), new TreeMap<>());
@@ -30,6 +37,7 @@ public record Roles(
     users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     shares = List.copyOf(shares);
+    audience = Collections.unmodifiableSortedSet(new TreeSet<>(audience));
   }
 
   /// Creates roles without shares.
@@ -37,15 +45,24 @@ public record Roles(
       NamespaceRole defaultRole,
       SortedMap<Integer, NamespaceRole> users,
       SortedMap<Integer, NamespaceRole> groups) {
-    this(defaultRole, users, groups, List.of(), /* linksAllowed= */ true);
+    this(defaultRole, users, groups, List.of(), /* linksAllowed= */ true, Set.of(LOCAL));
   }
 
   public Roles withShares(List<Share> changed) {
-    return new Roles(defaultRole, users, groups, changed, linksAllowed);
+    return new Roles(defaultRole, users, groups, changed, linksAllowed, audience);
+  }
+
+  public Roles withAudience(Set<String> changed) {
+    return new Roles(defaultRole, users, groups, shares, linksAllowed, changed);
+  }
+
+  /// Returns the default role of a user who is at home in these clusters.
+  public NamespaceRole defaultRoleAt(Set<String> homes) {
+    return Collections.disjoint(audience, homes) ? NamespaceRole.NONE : defaultRole;
   }
 
   public Roles withLinksAllowed(boolean allowed) {
-    return new Roles(defaultRole, users, groups, shares, allowed);
+    return new Roles(defaultRole, users, groups, shares, allowed, audience);
   }
 
   /// Returns a copy without the role and the shares of a user or user group.
@@ -64,15 +81,15 @@ public record Roles(
   }
 
   public Roles withDefaultRole(NamespaceRole role) {
-    return new Roles(role, users, groups, shares, linksAllowed);
+    return new Roles(role, users, groups, shares, linksAllowed, audience);
   }
 
   public Roles withUser(int uid, NamespaceRole role) {
-    return new Roles(defaultRole, with(users, uid, role), groups, shares, linksAllowed);
+    return new Roles(defaultRole, with(users, uid, role), groups, shares, linksAllowed, audience);
   }
 
   public Roles withGroup(int gid, NamespaceRole role) {
-    return new Roles(defaultRole, users, with(groups, gid, role), shares, linksAllowed);
+    return new Roles(defaultRole, users, with(groups, gid, role), shares, linksAllowed, audience);
   }
 
   private static SortedMap<Integer, NamespaceRole> with(

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.diff.DiffCursor.Link;
 import io.skerry.metadata.rules.history.GenerationReader;
+import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
@@ -126,6 +127,7 @@ final class TreeState {
     InodeExtras extras = inode.extras();
     return List.of(
         inode.ownership(),
+        SystemAttribute.settings(inode),
         inode.times().atimeNanos(),
         inode.times().mtimeNanos(),
         Acls.entries(rows, namespace, extras.acl()),

@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.mirror.AcquireMirror;
+import io.skerry.metadata.command.mirror.CopySnapshots;
 import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
 import io.skerry.metadata.command.mirror.DeleteMirror;
@@ -34,6 +35,7 @@ import io.skerry.proto.mirror.MirrorConfigInfo;
 import io.skerry.proto.mirror.RecoveryPointInfo;
 import io.skerry.proto.mirror.StatementBody;
 import io.skerry.proto.rpc.AcquireMirrorRequest;
+import io.skerry.proto.rpc.CopyMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
 import io.skerry.proto.rpc.ListMirrorsReply;
@@ -51,6 +53,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.SnapshotOriginal;
 import io.skerry.proto.wire.MirrorMessages;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,6 +87,7 @@ public final class MirrorHandlers implements BindableService {
         .unary(MirrorServiceGrpc.getAcquireMirrorMethod(), this::acquire)
         .unary(MirrorServiceGrpc.getCreateMirrorSnapshotMethod(), this::createSnapshot)
         .unary(MirrorServiceGrpc.getRetainMirrorSnapshotsMethod(), this::retain)
+        .unary(MirrorServiceGrpc.getCopyMirrorSnapshotsMethod(), this::copySnapshots)
         .unary(MirrorServiceGrpc.getReportMirrorMethod(), this::report)
         .unary(MirrorServiceGrpc.getDeleteMirrorMethod(), this::delete)
         .build();
@@ -228,6 +232,26 @@ public final class MirrorHandlers implements BindableService {
         side,
         new RetainMirrorSnapshots(
             mutations.nowNanos(), side.access(), point, request.getRetainedList()));
+  }
+
+  private MutationReply copySnapshots(CopyMirrorSnapshotsRequest request) {
+    Side side = resolve(request.getLink());
+    List<SnapshotOriginal> originals =
+        request.getOriginalsList().stream()
+            .map(
+                it ->
+                    new SnapshotOriginal(
+                        it.getName(),
+                        it.getCreatedNanos(),
+                        it.getSchedule(),
+                        it.getLockedUntilMillis()))
+            .toList();
+    var command =
+        new CopySnapshots(mutations.nowNanos(), side.access(), originals, request.getComplete());
+    return Audit.recordChange(
+        "CopyMirrorSnapshots %s count=%d complete=%s"
+            .formatted(side.describe(), originals.size(), request.getComplete()),
+        () -> submit(side, command).toReply());
   }
 
   private MirrorInfo report(ReportMirrorRequest request) {

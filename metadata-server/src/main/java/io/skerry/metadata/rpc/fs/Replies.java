@@ -22,6 +22,7 @@ import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.chunk.StoredCopies;
+import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
@@ -89,7 +90,8 @@ public final class Replies {
         .setDevice(inode.extras().device())
         .setAcl(inode.extras().acl() != 0 || inode.extras().defaultAcl() != 0)
         .setAclId(inode.extras().acl())
-        .setNoExtendedAttributes(inode.extras().attributeBytes() == 0)
+        .setNoExtendedAttributes(
+            inode.extras().attributeBytes() == 0 && !SystemAttribute.exists(inode))
         .build();
   }
 

@@ -28,6 +28,11 @@ public final class Namespaces {
     return state.get(DeletedNamespace.key(id)).isPresent();
   }
 
+  /// Returns whether a mirror link brings the namespace's files. Only its data group knows.
+  public static boolean isReplica(StateReader state, int id) {
+    return state.mirrors(id).stream().anyMatch(it -> it.config().isReceiving());
+  }
+
   /// Fails with STALE if the namespace was deleted, even if its rows are not purged yet.
   public static void requireNotDeleted(StateReader state, int id) throws RejectedException {
     if (isDeleted(state, id)) {

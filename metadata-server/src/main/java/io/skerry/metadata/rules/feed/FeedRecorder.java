@@ -169,7 +169,11 @@ public final class FeedRecorder {
         !entriesChanged
             && (previous.times().atimeNanos() != current.times().atimeNanos()
                 || previous.times().mtimeNanos() != current.times().mtimeNanos());
-    return permissions || times || (attributes && !entriesChanged)
+    boolean settings =
+        !old.limits().equals(extras.limits())
+            || previous.object().versioning() != current.object().versioning()
+            || previous.object().kind() != current.object().kind();
+    return permissions || times || ((attributes || settings) && !entriesChanged)
         ? Optional.of(Kind.ATTRIBUTES)
         : Optional.empty();
   }

@@ -117,7 +117,8 @@ public final class RestorePoints {
     long generation = state.next(Counter.Kind.GENERATION, namespace);
     long lastInode = state.counter(Counter.Kind.INODE, namespace);
     Snapshot snapshot =
-        new Snapshot(namespace, generation, view, name, nowNanos, creator, 0, "", lastInode);
+        new Snapshot(
+            namespace, generation, view, name, nowNanos, creator, 0, "", lastInode, List.of());
     state.put(new Counter(Counter.Kind.SNAPSHOT_VIEW, namespace, view));
     state.put(new Counter(Counter.Kind.NEWEST_SNAPSHOT, namespace, generation));
     insert(state, snapshot);

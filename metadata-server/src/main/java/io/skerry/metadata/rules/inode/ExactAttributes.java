@@ -15,6 +15,7 @@ import io.skerry.proto.types.FileType;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -66,7 +67,15 @@ public record ExactAttributes(
       ExtendedAttributes.deleteAll(state, changed);
       changed = changed.withExtras(changed.extras().withAttributeBytes(0));
     }
+    boolean system = replaceXattrs && caller.isMirror();
+    if (system) {
+      Optional<byte[]> value = Optional.ofNullable(xattrs.get(SystemAttribute.NAME));
+      changed = SystemAttribute.write(state, changed, value);
+    }
     for (Map.Entry<String, byte[]> xattr : xattrs.entrySet()) {
+      if (system && xattr.getKey().equals(SystemAttribute.NAME)) {
+        continue;
+      }
       ExtendedAttributes.requireSupportedType(inode);
       ExtendedAttributes.requireValid(xattr.getKey(), xattr.getValue());
       var row =

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// with READ_ONLY, so a mutation needs no check of its own. They also require the writer role at
 /// that place, for callers whose role depends on shares or a scope.
 public final class PathWalk {
-  /// Maximum directory depth. Only renames could produce deeper trees, and they enforce this limit.
+  /// Maximum depth of a directory that users can address by ID or move an entry to.
   public static final int MAX_DEPTH = 8_192;
 
   /// Maximum number of additional hard links tried when looking for an accessible path.
@@ -55,6 +55,11 @@ public final class PathWalk {
   /// Returns the number of directories traversed so far, in either direction.
   public int steps() {
     return steps;
+  }
+
+  /// Moving one deep tree into another exceeds [#MAX_DEPTH], and a mirror must copy the result.
+  private int maxDepth() {
+    return caller.isMirror() ? Integer.MAX_VALUE : MAX_DEPTH;
   }
 
   /// A name in a directory, with its entry if it exists.
@@ -415,7 +420,7 @@ public final class PathWalk {
   public boolean isReachable(Inode inode) {
     Inode current = inode;
     try {
-      for (int depth = 0; depth < MAX_DEPTH && current.links() > 0; depth++) {
+      for (int depth = 0; depth < maxDepth() && current.links() > 0; depth++) {
         if (current.id().equals(InodeId.ROOT)) {
           return true;
         }
@@ -435,7 +440,7 @@ public final class PathWalk {
   /// Returns whether `candidate` is `other` or one of its ancestors.
   public boolean isSameOrAncestor(Inode candidate, Inode other) throws RejectedException {
     Inode current = other;
-    for (int depth = 0; depth < MAX_DEPTH; depth++) {
+    for (int depth = 0; depth < maxDepth(); depth++) {
       if (current.id().equals(candidate.id())) {
         return true;
       }
@@ -533,7 +538,7 @@ public final class PathWalk {
     }
     Inode current = start;
     for (int depth = 0; !current.id().equals(InodeId.ROOT); depth++) {
-      if (depth == MAX_DEPTH) {
+      if (depth == maxDepth()) {
         throw invalid("Directories are nested too deeply");
       }
       current = parent(current);

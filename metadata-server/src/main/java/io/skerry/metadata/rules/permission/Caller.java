@@ -1,13 +1,16 @@
 package io.skerry.metadata.rules.permission;
 
+import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
 /// layer.
@@ -20,6 +23,7 @@ import java.util.Optional;
 /// @param grants the caller's grants in the namespace of the request
 /// @param names used only for error messages
 /// @param link present if the caller is the visitor of a share link that the user created
+/// @param homes the clusters at which the user is at home; see [Roles#audience]
 public record Caller(
     String principal,
     int uid,
@@ -29,7 +33,8 @@ public record Caller(
     TokenScope scope,
     CallerGrants grants,
     AccountNames names,
-    Optional<LinkScope> link) {
+    Optional<LinkScope> link,
+    Set<String> homes) {
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
@@ -57,12 +62,18 @@ public record Caller(
         scope,
         scope.directory() == 0 ? CallerGrants.CHECKED : CallerGrants.NONE,
         AccountNames.NUMERIC,
-        Optional.empty());
+        Optional.empty(),
+        Set.of(Roles.LOCAL));
   }
 
   /// Creates a caller without a token scope.
   public Caller(String principal, int uid, int gid, List<Integer> groups, boolean superuser) {
     this(principal, uid, gid, groups, superuser, TokenScope.FULL);
+  }
+
+  /// Returns a user without privileges, to find out which role the user has.
+  public static Caller of(User user) {
+    return new Caller(user.name(), user.uid(), user.gid(), user.groups(), false);
   }
 
   /// Returns the owner string for this caller's sessions and file handles. It includes the scope,
@@ -133,7 +144,8 @@ public record Caller(
         scope,
         CallerGrants.of(this, namespace),
         names,
-        link);
+        link,
+        homes);
   }
 
   /// Returns this caller's user with the same roles and shares, but outside the directory too.
@@ -148,11 +160,16 @@ public record Caller(
         TokenScope.FULL,
         everywhere,
         names,
-        Optional.empty());
+        Optional.empty(),
+        homes);
   }
 
   public Caller withNames(AccountNames changed) {
-    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed, link);
+    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed, link, homes);
+  }
+
+  public Caller withHomes(Set<String> changed) {
+    return new Caller(principal, uid, gid, groups, superuser, scope, grants, names, link, changed);
   }
 
   /// Returns the visitor of a link that this caller's user created.
@@ -160,6 +177,15 @@ public record Caller(
   /// @param limits the link's scope, which names a directory
   public Caller visitor(TokenScope limits, LinkScope through) {
     return new Caller(
-        principal, uid, gid, groups, false, limits, CallerGrants.NONE, names, Optional.of(through));
+        principal,
+        uid,
+        gid,
+        groups,
+        false,
+        limits,
+        CallerGrants.NONE,
+        names,
+        Optional.of(through),
+        homes);
   }
 }

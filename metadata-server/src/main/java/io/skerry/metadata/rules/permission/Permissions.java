@@ -105,7 +105,9 @@ public final class Permissions {
     }
     Roles roles = namespace.roles();
     NamespaceRole role =
-        roles.defaultRole().max(roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE));
+        roles
+            .defaultRoleAt(caller.homes())
+            .max(roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE));
     for (Map.Entry<Integer, NamespaceRole> group : roles.groups().entrySet()) {
       role = caller.isInGroup(group.getKey()) ? role.max(group.getValue()) : role;
     }

@@ -7,14 +7,17 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +65,7 @@ public final class DirectoryUsage {
   /// @throws RejectedException if usage grows beyond a limit, or too many rows would change quota
   public static void apply(Overlay overlay, StateReader before, boolean enforce)
       throws RejectedException {
+    applyMirroredLimits(overlay);
     if (overlay.counter(Counter.Kind.DIRECTORY_QUOTAS, 0) <= 0) {
       return;
     }
@@ -70,6 +74,32 @@ public final class DirectoryUsage {
     usage.chargeInodes();
     usage.chargeExtents();
     usage.write(enforce);
+  }
+
+  /// Creates or changes the quota of each directory whose limits a mirror has set.
+  private static void applyMirroredLimits(Overlay overlay) throws RejectedException {
+    List<Inode> limited = new ArrayList<>();
+    for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
+      if (row.orElse(null) instanceof Inode it
+          && it.isDirectory()
+          && (it.extras().quota() == it.id().value()
+              || !it.extras().limits().equals(InodeExtras.Limits.NONE))) {
+        limited.add(it);
+      }
+    }
+    for (Inode directory : limited) {
+      InodeExtras extras = directory.extras();
+      var limits = new Namespace.Quota(extras.limits().bytes(), extras.limits().inodes());
+      int namespace = directory.namespace();
+      Optional<DirectoryQuota> quota = overlay.get(DirectoryQuota.key(namespace, directory.id()));
+      if (quota.isEmpty()) {
+        overlay.put(new DirectoryQuota(namespace, directory.id(), extras.quota(), limits, 0, 0, 0));
+        overlay.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
+        QuotaScanWalk.assignEventually(overlay, directory, directory.id().value());
+      } else if (!quota.get().limits().equals(limits)) {
+        overlay.put(quota.get().withLimits(limits));
+      }
+    }
   }
 
   /// Assigns each newly linked inode to its directory's quota.
@@ -91,7 +121,10 @@ public final class DirectoryUsage {
       if (stays || child.extras().quota() == quota) {
         continue;
       }
-      if (before.get(child.key()).isPresent() && trees.tryAssignLater(child, quota)) {
+      if (Namespaces.isReplica(overlay, entry.namespace())) {
+        // A mirror reaches the primary's state by other steps, none of which may be refused.
+        QuotaScanWalk.assignEventually(overlay, child, quota);
+      } else if (before.get(child.key()).isPresent() && trees.tryAssignLater(child, quota)) {
         crossedScanBoundary = true;
       } else {
         trees.assign(child, quota);

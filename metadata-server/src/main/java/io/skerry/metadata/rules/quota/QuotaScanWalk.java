@@ -47,6 +47,21 @@ public final class QuotaScanWalk {
     return !assignInode(top, targetQuota) || resume(startScan(top));
   }
 
+  /// Assigns a tree of any size to a quota, partly in the background. A file with several links
+  /// stays where it is charged, unless the quota is new.
+  static void assignEventually(Overlay state, Inode top, long quota) throws RejectedException {
+    // The root has no quota, so a scan in its name restricts no moves.
+    var scan =
+        new Counter(Counter.Kind.QUOTA_SCAN_DIRECTORY, top.namespace(), InodeId.ROOT.value());
+    if (scannedDirectory(state, top.namespace()) != 0) {
+      state.put(scan);
+    }
+    long created = quota == top.id().value() ? quota : InodeId.ROOT.value();
+    if (!new QuotaScanWalk(state, created, QuotaTrees.MAX_REASSIGNED).assign(top, quota)) {
+      state.put(scan);
+    }
+  }
+
   /// Resumes a saved traversal.
   ///
   /// @return whether it finished

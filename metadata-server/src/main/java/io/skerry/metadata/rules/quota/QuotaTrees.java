@@ -121,9 +121,8 @@ public final class QuotaTrees {
             ErrorCode.CROSS_NAMESPACE,
             "Cannot move a directory under another quota while its quota scan is running");
       }
-      add(row.namespace(), row.outer(), -row.bytes(), -row.inodes());
-      add(row.namespace(), quota, row.bytes(), row.inodes());
-      state.put(row.withOuter(quota));
+      row = detachFrom(row, quota);
+      transfer(row, quota);
       for (long id = quota; id != 0; ) { // the directory's trash entries move with it
         DirectoryQuota outer =
             state.get(DirectoryQuota.key(row.namespace(), new InodeId(id))).orElseThrow();
@@ -131,6 +130,28 @@ public final class QuotaTrees {
         id = outer.outer();
       }
     }
+  }
+
+  /// Prevents a cycle: until a scan reaches it, a quota that has left `row` still refers to it.
+  ///
+  /// @return the current state of `row`
+  private DirectoryQuota detachFrom(DirectoryQuota row, long quota) {
+    for (long id = quota; id != 0; ) {
+      DirectoryQuota inner =
+          state.get(DirectoryQuota.key(row.namespace(), new InodeId(id))).orElseThrow();
+      if (inner.outer() == row.directory().value()) {
+        transfer(inner, row.outer());
+        return state.get(row.key()).orElseThrow();
+      }
+      id = inner.outer();
+    }
+    return row;
+  }
+
+  private void transfer(DirectoryQuota row, long quota) {
+    add(row.namespace(), row.outer(), -row.bytes(), -row.inodes());
+    add(row.namespace(), quota, row.bytes(), row.inodes());
+    state.put(row.withOuter(quota));
   }
 
   /// Adjusts the usage of a quota and all enclosing quotas.

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.history.DeletedDirectory;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -49,8 +50,12 @@ public final class VersionedDirectories {
     return found;
   }
 
-  /// Returns whether content that is replaced or deleted in a directory must be kept.
+  /// Returns whether content that is replaced or deleted in a directory must be kept. A mirror
+  /// replica keeps nothing, because it would never learn that a user has deleted the version.
   public static boolean keeps(StateReader state, Inode file, InodeId directory) {
+    if (Namespaces.isReplica(state, file.namespace())) {
+      return false;
+    }
     return switch (of(state, file.namespace(), directory)) {
       case NEVER_ENABLED -> false;
       case SUSPENDED -> !file.object().version().id().equals(ObjectVersion.NULL_ID);
@@ -120,7 +125,7 @@ public final class VersionedDirectories {
 
   private static void requireHistorySpace(Overlay state, int namespace, InodeId directory)
       throws RejectedException {
-    if (!exist(state, namespace)) {
+    if (!exist(state, namespace) || Namespaces.isReplica(state, namespace)) {
       return;
     }
     Namespace settings = state.require(Namespace.key(namespace), ErrorCode.STALE);

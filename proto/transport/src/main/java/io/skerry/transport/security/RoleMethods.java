@@ -49,7 +49,7 @@ final class RoleMethods {
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
               methods("Access", "ExportAccess ImportAccess ListAccountIds ListAccessNotices"),
               methods("Mirror", "AcquireMirror ReportMirror"),
-              methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots"),
+              methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots CopyMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),
               methods("Feed", "Watch"))
           .flatMap(Function.identity())

@@ -3,6 +3,7 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.SnapshotOriginal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -81,6 +82,17 @@ public interface Mirrors {
   /// change the revision. Needs the fence.
   MirrorLink commitRecoveryPoint(
       String namespace, String id, MirrorRecoveryPoint point, Set<String> retained)
+      throws SkerryException;
+
+  /// Records that the replica's tree equals a snapshot of the primary. A REPLICA takes a snapshot
+  /// with the same name, time and lock. The primary only notes that its snapshot has a copy.
+  /// Idempotent. Needs the fence.
+  void copySnapshot(String namespace, String id, SnapshotOriginal original) throws SkerryException;
+
+  /// Deletes, renames and locks a REPLICA's snapshots to match all of the primary's. Affects only
+  /// those that the link has copied, and of the locked ones only extends the locks. Needs the
+  /// fence.
+  void followSnapshots(String namespace, String id, List<SnapshotOriginal> originals)
       throws SkerryException;
 
   /// Replaces the status report without changing the revision. Report at least every 15 seconds;

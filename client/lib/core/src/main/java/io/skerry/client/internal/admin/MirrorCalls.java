@@ -12,6 +12,7 @@ import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.mirror.SignedStatement;
 import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.rpc.CopyMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.EndMirrorPairingRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
@@ -30,6 +31,7 @@ import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SnapshotOriginal;
 import io.skerry.proto.wire.MirrorMessages;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,6 +175,37 @@ final class MirrorCalls implements Mirrors {
             id,
             MirrorServiceGrpc.getRetainMirrorSnapshotsMethod(),
             it -> request.setLink(it).build()));
+  }
+
+  @Override
+  public void copySnapshot(String namespace, String id, SnapshotOriginal original)
+      throws SkerryException {
+    copySnapshots(namespace, id, List.of(original), /* complete= */ false);
+  }
+
+  @Override
+  public void followSnapshots(String namespace, String id, List<SnapshotOriginal> originals)
+      throws SkerryException {
+    copySnapshots(namespace, id, originals, /* complete= */ true);
+  }
+
+  private void copySnapshots(
+      String namespace, String id, List<SnapshotOriginal> originals, boolean complete)
+      throws SkerryException {
+    var request = CopyMirrorSnapshotsRequest.newBuilder().setComplete(complete);
+    for (SnapshotOriginal original : originals) {
+      request
+          .addOriginalsBuilder()
+          .setName(original.name())
+          .setCreatedNanos(original.createdNanos())
+          .setSchedule(original.schedule())
+          .setLockedUntilMillis(original.lockedUntilMillis());
+    }
+    mutate(
+        namespace,
+        id,
+        MirrorServiceGrpc.getCopyMirrorSnapshotsMethod(),
+        it -> request.setLink(it).build());
   }
 
   @Override
