@@ -166,7 +166,7 @@ final class InlineContentTest {
     write(bytes(5_000));
     cluster.files().corruptInline();
     SkerryException failure = assertThrows(SkerryException.class, this::read);
-    assertEquals(ErrorCode.UNAVAILABLE, failure.errorCode());
+    assertEquals(ErrorCode.CHECKSUM_MISMATCH, failure.errorCode());
     assertTrue(
         String.valueOf(failure.getMessage()).contains("corrupt inline data"), failure.getMessage());
   }

@@ -261,7 +261,7 @@ public final class ContentReader {
             fetch == first
                 && !fetch.hasStoreFailed()
                 && !ExtentPage.isGrantValid(range.dataExtent().located().grantedAtNanos());
-        if (deadline.isExpired() && !grantExpired) {
+        if ((deadline.isExpired() && !grantExpired) || (fetch != first && fetch.isInvalid())) {
           // its chunks may have been garbage-collected
           throw lease.isSuperseded() ? versionConflict() : fetch.unreadable(path);
         }

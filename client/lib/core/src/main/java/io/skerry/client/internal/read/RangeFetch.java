@@ -54,6 +54,10 @@ public final class RangeFetch {
   private final Optional<CoalescedRead> coalesced;
 
   private final List<String> failures = new ArrayList<>();
+
+  /// How many of the failures are blocks that arrived but did not authenticate.
+  private int invalid;
+
   private volatile HedgedRead hedgedRead;
   private volatile boolean cancelled;
 
@@ -238,6 +242,7 @@ public final class RangeFetch {
     Optional<PlaintextRange> decrypted = decrypt(frames);
     if (decrypted.isEmpty()) {
       failures.add(sender.name() + ": returned corrupt blocks");
+      invalid++;
       if (!sender.isProxy()) {
         nodes.markSuspect(sender);
       }
@@ -258,6 +263,7 @@ public final class RangeFetch {
             cipher, extent.chunkLength(), extent.blockBytes(), first, first + range.blocks());
     if (plain.isEmpty()) {
       failures.add("the metadata server returned corrupt inline data");
+      invalid++;
     }
     return plain.map(bytes -> PlaintextRange.of(bytes, range.skip(), range.length()));
   }
@@ -337,6 +343,12 @@ public final class RangeFetch {
         || coalesced.filter(CoalescedRead::hasStoreFailed).isPresent();
   }
 
+  /// Returns whether every replica responded with invalid blocks. Storage nodes detect damaged
+  /// disks themselves, so the writer has then stored invalid data.
+  boolean isInvalid() {
+    return invalid > 0 && invalid == failures.size() && !mayRecover();
+  }
+
   SkerryException unreadable(RemotePath path) {
     long last = range.position() + range.length() - 1;
     String bytes = "bytes " + range.position() + " to " + last;
@@ -344,7 +356,9 @@ public final class RangeFetch {
         hasStoreFailed()
             ? bytes + " cannot be read from the external store"
             : "no replica of " + bytes + " can be read";
-    return path.failure(ErrorCode.UNAVAILABLE, problem + " (" + failures() + ')');
+    return path.failure(
+        isInvalid() ? ErrorCode.CHECKSUM_MISMATCH : ErrorCode.UNAVAILABLE,
+        problem + " (" + failures() + ')');
   }
 
   /// Cancels the fetch; a waiting thread gets an empty result.
