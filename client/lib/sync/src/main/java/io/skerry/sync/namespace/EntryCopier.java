@@ -5,6 +5,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.engine.BandwidthLimiter;
@@ -116,7 +117,12 @@ final class EntryCopier {
               name, Optional.empty(), NewEntry.hardLink(path, round.target().path(name.target()))));
     }
     if (name.type() == FileType.REGULAR) {
-      return prepareOrCopyFile(name, path);
+      try {
+        return prepareOrCopyFile(name, path);
+      } catch (InvalidContentException e) {
+        omit(name, e);
+        return Optional.empty();
+      }
     }
     FileStatus original = round.source().stat(name.source());
     NewEntry entry =
@@ -133,6 +139,20 @@ final class EntryCopier {
     return Optional.of(new Ready(name, Optional.of(original), entry));
   }
 
+  /// Leaves out a file, so that its writer cannot stop the recovery point. Earlier content must not
+  /// keep its names: later rounds take equal paths of the recovery point to have equal content.
+  private void omit(Missing name, InvalidContentException cause) throws IOException {
+    for (Missing link : round.work().missingNames(name.source())) {
+      if (round.target().find(link.parent(), link.name()).isPresent()) {
+        round.target().files().delete(round.target().path(link.parent(), link.name()));
+      }
+      round.work().remove(link);
+    }
+    round
+        .tracker()
+        .notice(name.path() + " is not mirrored, because it cannot be read: " + cause.getMessage());
+  }
+
   private Optional<Ready> prepareOrCopyFile(Missing name, String path) throws IOException {
     try (FileReader reader = round.source().files().open(round.source().path(name.source()))) {
       EntryAttributes wanted = attributes.forCopyOf(reader.status());
@@ -142,7 +162,11 @@ final class EntryCopier {
       }
       ByteBuffer content = ByteBuffer.allocate((int) reader.size());
       limiter.acquire(reader.size());
-      reader.read(0, content.array(), 0, content.capacity());
+      try {
+        reader.read(0, content.array(), 0, content.capacity());
+      } catch (SkerryException e) {
+        throw InvalidContentException.ofRead(e);
+      }
       round.tracker().advance(0, reader.size());
       return Optional.of(
           new Ready(name, Optional.of(reader.status()), NewEntry.file(path, content, wanted)));

@@ -61,6 +61,10 @@ final class RoundTracker {
     }
   }
 
+  void notice(String message) {
+    listener.notice(message);
+  }
+
   synchronized boolean hasProblems() {
     return !problems.isEmpty();
   }

@@ -4,6 +4,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.StagedFile;
+import io.skerry.client.error.SkerryException;
 import io.skerry.sync.internal.cluster.ClusterLayout;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -81,7 +82,7 @@ final class StagedCopy {
         round.parallel().checkCancelled();
         int count = (int) Math.min(left, buffer.length);
         limiter.acquire(count);
-        if (in.readNBytes(buffer, 0, count) < count) {
+        if (read(in, buffer, count) < count) {
           throw new StaleEntryException(name.path());
         }
         staged.write(buffer, 0, count);
@@ -91,6 +92,14 @@ final class StagedCopy {
           checkpointedAtNanos = System.nanoTime();
         }
       }
+    }
+  }
+
+  private static int read(InputStream in, byte[] buffer, int count) throws IOException {
+    try {
+      return in.readNBytes(buffer, 0, count);
+    } catch (SkerryException e) {
+      throw InvalidContentException.ofRead(e);
     }
   }
 

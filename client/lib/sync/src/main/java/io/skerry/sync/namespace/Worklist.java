@@ -7,6 +7,8 @@ import io.skerry.sync.Backlog;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.state.Database;
 import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
@@ -236,18 +238,30 @@ record Worklist(Database database) {
     forPages(
         "m.parent, name, path, source, target, type, size, replacing"
             + " FROM stage m CROSS JOIN missing WHERE missing.rowid = m.id",
-        row ->
-            new Missing(
-                row.getLong(1),
-                row.getLong(2),
-                row.getString(3),
-                row.getString(4),
-                row.getLong(5),
-                row.getLong(6),
-                FileType.valueOf(row.getString(7)),
-                row.getLong(8),
-                row.getBoolean(9)),
+        Worklist::missing,
         action);
+  }
+
+  /// Returns the missing names of an inode of the source that has no copy.
+  List<Missing> missingNames(long source) throws IOException {
+    return database.query(
+        "SELECT m.rowid, p.target, name, m.path, m.source, 0, type, size, replacing"
+            + " FROM missing m JOIN node p ON p.source = m.parent WHERE m.source = ?",
+        Worklist::missing,
+        source);
+  }
+
+  private static Missing missing(ResultSet row) throws SQLException {
+    return new Missing(
+        row.getLong(1),
+        row.getLong(2),
+        row.getString(3),
+        row.getString(4),
+        row.getLong(5),
+        row.getLong(6),
+        FileType.valueOf(row.getString(7)),
+        row.getLong(8),
+        row.getBoolean(9));
   }
 
   private <T> void forPages(
