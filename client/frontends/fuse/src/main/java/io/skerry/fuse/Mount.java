@@ -1,5 +1,7 @@
 package io.skerry.fuse;
 
+import io.skerry.fuse.ops.HandoverHandler;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
@@ -45,6 +47,9 @@ public final class Mount implements AutoCloseable {
 
   private static final Duration SHUTDOWN_FLUSH_LIMIT = Duration.ofSeconds(30);
 
+  private static final String HANDOVER_EFFECT =
+      ", the mirror's new primary; locks have ended, and files that were open fail with ESTALE";
+
   private final Skerry skerry;
   private final WriteBackCache writeBack;
   private final MountPoint mountPoint;
@@ -55,7 +60,7 @@ public final class Mount implements AutoCloseable {
   private boolean closed;
 
   /// @param writeBack stays empty unless write-back is enabled
-  private record Handlers(RequestDispatcher dispatcher, WriteBackCache writeBack) {}
+  private record Handlers(NamespaceSite site, RequestDispatcher dispatcher, WriteBackCache writeBack) {}
 
   private Mount(
       Skerry skerry,
@@ -83,10 +88,8 @@ public final class Mount implements AutoCloseable {
   public static Mount start(
       Skerry skerry, MountOptions options, Path dir, Duration timeout, Consumer<String> log)
       throws IOException {
-    FileStatus root = skerry.files().stat(options.path());
-    if (!root.isDirectory()) {
-      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, options.path());
-    }
+    HandoverHandler.Root found = HandoverHandler.Root.find(skerry.files(), options.path());
+    FileStatus root = found.status();
     if (!root.path().startsWith("/") || root.path().equals("/")) {
       throw SkerryException.of(
           ErrorCode.INVALID_ARGUMENT,
@@ -103,12 +106,13 @@ public final class Mount implements AutoCloseable {
     }
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
-            ? CallerFileSystems.multiUser(skerry, MountPoint.userId())
-            : CallerFileSystems.singleUser(skerry.files());
+            ? CallerFileSystems.multiUser(skerry, found.site().files(), MountPoint.userId())
+            : CallerFileSystems.singleUser(found.site().files());
     RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
     Duration waitLimit = options.hard() ? ChronoUnit.FOREVER.getDuration() : timeout;
-    var handlers = new Handlers(dispatcher, new WriteBackCache(dispatcher.nodes(), waitLimit, log));
+    var writeBack = new WriteBackCache(dispatcher.nodes(), waitLimit, log);
+    var handlers = new Handlers(found.site(), dispatcher, writeBack);
     // Registered first, so that a signal during the mount cannot leave it behind.
     CompletableFuture<Optional<Mount>> started = new CompletableFuture<>();
     Runnable unmount =
@@ -135,17 +139,24 @@ public final class Mount implements AutoCloseable {
       Consumer<String> log)
       throws IOException {
     RequestDispatcher dispatcher = handlers.dispatcher();
-    RequestHandler handler =
+    RequestHandler next =
         options.flags().contains(MountFlag.WRITEBACK)
             ? new WriteBackDispatcher(dispatcher, handlers.writeBack())
             : dispatcher;
+    var handler = new HandoverHandler(skerry.files(), handlers.site(), dispatcher, next);
     FuseDevice device = mountPoint.mount(options.source(), options.flags());
     try {
       FuseServer server = new FuseServer(device, options.staleness(), handler, log);
       var invalidator =
           new KernelCacheInvalidator(
               dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache());
-      CachedFiles.of(skerry.files()).setInvalidationListener(invalidator);
+      CachedFiles.of(handlers.site().files()).setInvalidationListener(invalidator);
+      handler.onHandover(
+          site -> {
+            log.accept("continuing at site " + site.name() + HANDOVER_EFFECT);
+            handlers.writeBack().returnDelegations();
+            CachedFiles.of(site.files()).setInvalidationListener(invalidator);
+          });
       handlers
           .writeBack()
           .beforeReturn(() -> invalidator.invalidate("", WriteBackDispatcher.DELEGATED_DENTRIES));

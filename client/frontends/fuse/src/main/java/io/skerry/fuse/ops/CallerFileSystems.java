@@ -28,10 +28,12 @@ public final class CallerFileSystems {
   /// The cache is cleared at this size; views are cheap to recreate.
   private static final int MAX_CACHED_VIEWS = 1_000;
 
-  private final FileSystem mountFiles;
   private final Optional<MultiUserSettings> multiUser;
   private final ProcessGroups groups = new ProcessGroups();
-  private final Map<PosixUser, FileSystem> views = new ConcurrentHashMap<>();
+  private volatile Views views;
+
+  /// The view of the connection's own identity, and those derived from it.
+  private record Views(FileSystem mount, Map<PosixUser, FileSystem> impersonated) {}
 
   /// Settings of multi-user mode.
   ///
@@ -39,7 +41,7 @@ public final class CallerFileSystems {
   private record MultiUserSettings(int mountOwnerUid, boolean superuser) {}
 
   private CallerFileSystems(FileSystem mountFiles, Optional<MultiUserSettings> multiUser) {
-    this.mountFiles = mountFiles;
+    this.views = new Views(mountFiles, new ConcurrentHashMap<>());
     this.multiUser = multiUser;
   }
 
@@ -53,7 +55,7 @@ public final class CallerFileSystems {
   /// @param mountOwnerUid uid of the user that creates the mount
   /// @throws SkerryException NOT_PERMITTED if the connection's identity may not impersonate any
   ///   user
-  public static CallerFileSystems multiUser(Skerry skerry, int mountOwnerUid)
+  public static CallerFileSystems multiUser(Skerry skerry, FileSystem mountFiles, int mountOwnerUid)
       throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
     boolean superuser = user.role().equals(Optional.of(Role.ADMIN));
@@ -67,7 +69,16 @@ public final class CallerFileSystems {
               + " USERS");
     }
     return new CallerFileSystems(
-        skerry.files(), Optional.of(new MultiUserSettings(mountOwnerUid, superuser)));
+        mountFiles, Optional.of(new MultiUserSettings(mountOwnerUid, superuser)));
+  }
+
+  FileSystem mountFiles() {
+    return views.mount();
+  }
+
+  /// Switches to the view of another primary.
+  void setMountFiles(FileSystem files) {
+    views = new Views(files, new ConcurrentHashMap<>());
   }
 
   /// Returns whether all callers have the same permissions.
@@ -77,19 +88,19 @@ public final class CallerFileSystems {
 
   /// Returns whether `files` is the view of the connection's own identity.
   boolean isMountIdentity(FileSystem files) {
-    return files.equals(mountFiles);
+    return files.equals(mountFiles());
   }
 
   /// Returns the view for the caller of a request.
   FileSystem files(RequestHeader header) {
     if (multiUser.isEmpty()) {
-      return mountFiles;
+      return mountFiles();
     }
     if (header.uid() == ROOT_UID) {
-      return multiUser.get().superuser() ? mountFiles : files(NOBODY);
+      return multiUser.get().superuser() ? mountFiles() : files(NOBODY);
     }
     if (header.uid() == multiUser.get().mountOwnerUid()) {
-      return mountFiles;
+      return mountFiles();
     }
     // The kernel sends an invalid ID if the caller has none in the mount's user namespace.
     int gid = header.gid() == PosixId.INVALID ? NOBODY.gid() : header.gid();
@@ -100,9 +111,10 @@ public final class CallerFileSystems {
   }
 
   private FileSystem files(PosixUser user) {
-    if (views.size() >= MAX_CACHED_VIEWS) {
-      views.clear();
+    Views current = views;
+    if (current.impersonated().size() >= MAX_CACHED_VIEWS) {
+      current.impersonated().clear();
     }
-    return views.computeIfAbsent(user, mountFiles::impersonate);
+    return current.impersonated().computeIfAbsent(user, current.mount()::impersonate);
   }
 }

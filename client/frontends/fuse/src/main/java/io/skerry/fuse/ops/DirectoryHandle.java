@@ -39,6 +39,7 @@ final class DirectoryHandle {
 
   private final RequestContext context;
   private final Node node;
+  private final int handovers;
   private final LocalChangeCounter changes;
   private long fileChangesAtStart;
   private long dentryChangesAtStart;
@@ -56,7 +57,12 @@ final class DirectoryHandle {
     this.changes = changes;
     this.context = context;
     this.node = node;
+    this.handovers = context.nodes().handovers();
     this.entries = new RewindableIterator<>(Collections.emptyIterator(), MAX_BUFFERED_ENTRIES);
+  }
+
+  boolean isFromFormerPrimary() {
+    return handovers != context.nodes().handovers();
   }
 
   /// Fetches the first page. Fails if the caller may not list the directory.

@@ -63,6 +63,13 @@ final class DirectoryOperations {
     if (listing == null) {
       throw new FuseException(Errno.EBADF);
     }
+    if (listing.isFromFormerPrimary()) {
+      if (read.offset() != 0) {
+        throw new FuseException(Errno.ESTALE);
+      }
+      listing = new DirectoryHandle(context, node, changes);
+      listings.put(read.handle(), listing);
+    }
     synchronized (listing) {
       listing.seek(read.offset());
       if (read.offset() == 0) {

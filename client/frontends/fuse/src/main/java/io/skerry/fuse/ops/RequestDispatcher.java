@@ -35,7 +35,6 @@ public final class RequestDispatcher implements RequestHandler {
   private final OpenedFiles openFiles;
   final CallerFileSystems callers;
   private final AccountIdCache accounts;
-  private final RequestContext mountContext;
   private final FailureLog failures;
   final ContentOperations contents;
   private final EstaleRetryPins retryPins;
@@ -62,7 +61,6 @@ public final class RequestDispatcher implements RequestHandler {
     directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
     retryPins = new EstaleRetryPins(nodes, openFiles);
     contents = new ContentOperations(openFiles, prefetcher, retryPins);
-    mountContext = contextFor(skerry.files(), /* generation= */ -1);
   }
 
   RequestContext contextFor(FileSystem files, long generation) {
@@ -160,7 +158,7 @@ public final class RequestDispatcher implements RequestHandler {
         && !reply.mayBeStale()
         && node.recordWalk(WALKS_BEFORE_LEASE)) {
       Optional<CachedFiles.DentryLease> found =
-          CachedFiles.of(mountContext.files()).cachedDentry(nodes.path(parent, name));
+          CachedFiles.of(callers.mountFiles()).cachedDentry(nodes.path(parent, name));
       if (found.isPresent() && found.get().inode() == node.inode()) {
         CachedFiles.DentryLease delegation = found.get();
         dentryLeases
@@ -227,7 +225,7 @@ public final class RequestDispatcher implements RequestHandler {
       throws SkerryException, FuseException {
     switch (operation) {
       case Operation.StatFileSystem _ ->
-          new AttributeOperations(mountContext, contents).statfs(reply);
+          new AttributeOperations(contextFor(callers.mountFiles(), /* generation= */ -1), contents).statfs(reply);
       case Operation.Forget _ when node < 0 -> dentryLeases.onMarkerForgotten(node);
       case Operation.Forget forget -> nodes.forget(node, forget.lookups());
       case Operation.BatchForget forget ->

@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// only by the owning {@link NodeTable}.
 public final class Node {
   private final long id;
-  private final long inode;
   private final FileType type;
+
+  volatile long inode;
+
+  /// The value of [NodeTable#handovers] for which `inode` is valid.
+  volatile int handovers;
 
   /// Known names of this node, most recently looked up last.
   final SequencedSet<Link> links = new LinkedHashSet<>();

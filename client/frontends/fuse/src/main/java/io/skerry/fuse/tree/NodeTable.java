@@ -1,5 +1,6 @@
 package io.skerry.fuse.tree;
 
+import java.util.Objects;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
@@ -33,6 +34,7 @@ public final class NodeTable {
   private final Map<Link, Node> byLink = new HashMap<>();
   private final SequencedSet<Node> nodesWithCachedLookup = new LinkedHashSet<>();
   private long lastId = ROOT;
+  private volatile int handovers;
 
   /// @param root the mounted directory
   public NodeTable(FileStatus root) {
@@ -100,10 +102,13 @@ public final class NodeTable {
   }
 
   private String inodePath(Node directory) {
-    if (directory.inodePath.isEmpty()) {
-      directory.inodePath = Optional.of(inodePath(directory.inode()));
-    }
-    return directory.inodePath.orElseThrow();
+    return directory.inodePath.orElseGet(() -> cacheInodePath(directory));
+  }
+
+  private synchronized String cacheInodePath(Node directory) {
+    String path = inodePath(directory.inode());
+    directory.inodePath = Optional.of(path);
+    return path;
   }
 
   /// Returns the client library path of the directory with this inode ID.
@@ -129,8 +134,14 @@ public final class NodeTable {
   /// Like [#recordLookup(Node, String, FileStatus)], for an inode that may not be committed yet.
   public synchronized Node recordLookup(Node parent, String name, long inode, FileType type) {
     Node node = byInode.get(inode);
+    if (node == null && handovers > 0) {
+      // A working directory must keep its node.
+      node = byLink.get(new Link(parent.id(), name));
+      node = node != null && rebind(node, inode, type) ? node : null;
+    }
     if (node == null || node.type() != type) {
       node = new Node(++lastId, inode, type);
+      node.handovers = handovers;
       byId.put(node.id(), node);
       byInode.put(inode, node);
     }
@@ -180,6 +191,43 @@ public final class NodeTable {
       parent.children--;
       dropIfUnused(parent);
     }
+  }
+
+  /// Returns how often the mount has moved to another primary.
+  public int handovers() {
+    return handovers;
+  }
+
+  /// Returns whether a node's inode ID belongs to the current primary.
+  public boolean isCurrent(Node node) {
+    return node.handovers == handovers;
+  }
+
+  /// Records a move to another primary, after which only the root is current.
+  public synchronized void recordHandover(FileStatus root) {
+    handovers = handovers + 1;
+    byInode.clear();
+    rebind(Objects.requireNonNull(byId.get(ROOT)), root);
+  }
+
+  /// Makes a directory current, if the entry that has its name at the new primary is a directory
+  /// without a node.
+  public synchronized void rebind(Node node, FileStatus status) {
+    var _ = rebind(node, status.inode(), status.type());
+  }
+
+  private boolean rebind(Node node, long inode, FileType type) {
+    if (isCurrent(node)
+        || type != FileType.DIRECTORY
+        || node.type() != type
+        || byInode.putIfAbsent(inode, node) != null) {
+      return false;
+    }
+    node.inode = inode;
+    node.inodePath = Optional.empty();
+    node.cachedLookup = Optional.empty();
+    node.handovers = handovers;
+    return true;
   }
 
   /// Records that an entry was removed.

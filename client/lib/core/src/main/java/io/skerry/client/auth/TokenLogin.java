@@ -54,7 +54,17 @@ public final class TokenLogin implements Login {
 
   @Override
   public TokenLogin at(PartnerSite partner, Duration timeout) throws SkerryException {
-    return login(text(), partner, timeout);
+    TokenLogin there = login(text(), partner, timeout);
+    Supplier<Optional<String>> source;
+    synchronized (this) {
+      source = tokenSource;
+    }
+    there.setTokenSource(() -> source.get().map(it -> at(partner, AccessToken.parse(it)).text()));
+    return there;
+  }
+
+  private static AccessToken at(PartnerSite partner, AccessToken token) {
+    return new AccessToken(token.user(), PartnerAddress.of(partner, token.joinToken().secret()));
   }
 
   private static AccessToken parse(String text) throws SkerryException {

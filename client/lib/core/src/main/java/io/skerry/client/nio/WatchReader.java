@@ -86,6 +86,10 @@ final class WatchReader {
     } catch (SkerryException e) {
       switch (e.errorCode()) {
         case STALE, NOT_FOUND, NOT_A_DIRECTORY, PERMISSION_DENIED -> closed = true;
+        case MOVED -> {
+          keys.forEach(SkerryWatchKey::overflow);
+          closed = true;
+        }
         default -> Thread.sleep(RETRY_DELAY_MILLIS);
       }
     }
