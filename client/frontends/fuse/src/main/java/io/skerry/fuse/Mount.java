@@ -1,11 +1,10 @@
 package io.skerry.fuse;
 
-import io.skerry.fuse.ops.HandoverHandler;
-import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.content.PeriodicCommitter;
 import io.skerry.fuse.linux.FatalSignals;
@@ -13,6 +12,7 @@ import io.skerry.fuse.linux.FuseDevice;
 import io.skerry.fuse.linux.MountFlag;
 import io.skerry.fuse.linux.MountPoint;
 import io.skerry.fuse.ops.CallerFileSystems;
+import io.skerry.fuse.ops.HandoverHandler;
 import io.skerry.fuse.ops.KernelCacheInvalidator;
 import io.skerry.fuse.ops.RequestDispatcher;
 import io.skerry.fuse.ops.WriteBackDispatcher;
@@ -60,7 +60,8 @@ public final class Mount implements AutoCloseable {
   private boolean closed;
 
   /// @param writeBack stays empty unless write-back is enabled
-  private record Handlers(NamespaceSite site, RequestDispatcher dispatcher, WriteBackCache writeBack) {}
+  private record Handlers(
+      NamespaceSite site, RequestDispatcher dispatcher, WriteBackCache writeBack) {}
 
   private Mount(
       Skerry skerry,

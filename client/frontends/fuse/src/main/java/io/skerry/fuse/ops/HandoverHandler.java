@@ -85,7 +85,8 @@ public final class HandoverHandler implements RequestHandler {
         var _ = prepare(header, operation);
         next.handle(header, operation, reply);
       }
-      case Operation.OnNode _, Operation.StatFileSystem _ -> repeatIfMoved(header, operation, reply);
+      case Operation.OnNode _, Operation.StatFileSystem _ ->
+          repeatIfMoved(header, operation, reply);
       case Operation.OnMount _ -> next.handle(header, operation, reply);
     }
   }

@@ -225,7 +225,8 @@ public final class RequestDispatcher implements RequestHandler {
       throws SkerryException, FuseException {
     switch (operation) {
       case Operation.StatFileSystem _ ->
-          new AttributeOperations(contextFor(callers.mountFiles(), /* generation= */ -1), contents).statfs(reply);
+          new AttributeOperations(contextFor(callers.mountFiles(), /* generation= */ -1), contents)
+              .statfs(reply);
       case Operation.Forget _ when node < 0 -> dentryLeases.onMarkerForgotten(node);
       case Operation.Forget forget -> nodes.forget(node, forget.lookups());
       case Operation.BatchForget forget ->

@@ -59,12 +59,16 @@ public final class TokenLogin implements Login {
     synchronized (this) {
       source = tokenSource;
     }
-    there.setTokenSource(() -> source.get().map(it -> at(partner, AccessToken.parse(it)).text()));
+    there.setTokenSource(() -> source.get().map(there::withOwnAddress));
     return there;
   }
 
-  private static AccessToken at(PartnerSite partner, AccessToken token) {
-    return new AccessToken(token.user(), PartnerAddress.of(partner, token.joinToken().secret()));
+  private synchronized String withOwnAddress(String text) {
+    AccessToken token = AccessToken.parse(text);
+    JoinToken own = certificate.token().joinToken();
+    String secret = token.joinToken().secret();
+    var address = new JoinToken(own.cluster(), own.caFingerprint(), own.servers(), secret);
+    return new AccessToken(token.user(), address).text();
   }
 
   private static AccessToken parse(String text) throws SkerryException {

@@ -1,0 +1,262 @@
+package io.skerry.testkit.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileEditor;
+import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.TokenAccess;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.NamespaceSite;
+import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cli.CliRun;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
+import io.skerry.testkit.mirror.TwoSites.Site;
+import io.skerry.testkit.mount.MountProcess;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Users' clients reach the new primary of a mirror by themselves (ADR 0053).
+@Tag("e2e")
+class FollowTest {
+  private static TwoSites sites;
+
+  @TempDir Path home = Path.of("");
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    sites = new TwoSites(directory);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    sites.close();
+  }
+
+  @Test
+  void writesContinueThroughASwitchoverAndBackButOpenHandlesFail() throws Exception {
+    Path link = sites.mirror("busy");
+    TwoSites.runOnce(link);
+    try (Skerry alice = Skerry.connect(config("alice").withMetadataCacheBytes(1 << 20));
+        Skerry bob = Skerry.connect(config("bob"));
+        Skerry staying = Skerry.connect(config("bob").withoutFollowingMirrors());
+        ChangeFeed feed = alice.files().watch("/busy")) {
+      FileEditor editor = alice.files().edit("/busy/open", CreateOptions.defaults());
+      String conditional = alice.files().ifUnchanged(alice.files().stat("/busy/open"));
+      NamespaceSite before = NamespaceSite.of(alice.files(), "/busy");
+      AtomicBoolean done = new AtomicBoolean();
+      Future<Integer> written = inBackground(() -> writeUntil(done, alice.files()));
+
+      TwoSites.at(sites.a(), link).switchover();
+      done.set(true);
+      int count = written.get(1, TimeUnit.MINUTES);
+      alice.files().createDirectory("/busy/later", 0755);
+
+      assertEquals(count + 2, atB().list("/busy").toList().size());
+      assertTrue(bob.files().exists("/busy/later"), "the first response must not be stale");
+      assertFalse(staying.files().exists("/busy/later"));
+      assertFails(ErrorCode.READ_ONLY, () -> staying.files().createDirectory("/busy/x", 0755));
+      assertFails(ErrorCode.MOVED, () -> feed.next(Duration.ZERO));
+      assertFails(ErrorCode.MOVED, () -> writeAndSync(editor));
+      assertFails(ErrorCode.VERSION_CONFLICT, () -> alice.files().delete(conditional));
+      assertTrue(names(alice.files()).containsAll(List.of("busy", "demo")));
+      editor.abort();
+
+      TwoSites.at(sites.b(), link).switchover();
+      bob.files().createDirectory("/busy/back", 0755);
+      assertTrue(atA().exists("/busy/back"));
+      assertTrue(alice.files().exists("/busy/back"));
+      assertFails(ErrorCode.MOVED, () -> before.files().stat("/busy"));
+      assertEquals(2, NamespaceSite.of(alice.files(), "/busy").handovers().size());
+    }
+  }
+
+  private static int writeUntil(AtomicBoolean done, FileSystem files) throws SkerryException {
+    int count = 0;
+    while (!done.get()) {
+      files.createDirectory("/busy/" + count++, 0755);
+      var file =
+          NewEntry.file("/busy/" + count++, ByteBuffer.allocate(9), EntryAttributes.ofMode(0644));
+      CreateOutcome outcome = files.createAll(List.of(file)).getFirst();
+      assertInstanceOf(CreateOutcome.Created.class, outcome, outcome::toString);
+    }
+    return count;
+  }
+
+  @Test
+  void userWhomThePartnerDoesNotAcceptStaysWithTheReplica() throws Exception {
+    Path link = sites.mirror("late");
+    TwoSites.at(sites.a(), link).switchover();
+    CliRun carol = new CliRun(home);
+    Duration ttl = TwoSites.TIMEOUT;
+    carol.succeed("join", sites.a().admin().cluster().invite("carol", List.of(), ttl).token());
+
+    carol.succeed("ls", "/late");
+    String error = carol.run(List.of("mkdir", "/late/x")).err();
+    assertTrue(error.contains("Read-only"), error);
+  }
+
+  @Test
+  void devicesAndTokensSurviveTheLossOfTheirClusterAndNeverGoBack() throws Exception {
+    Path link = sites.mirror("lost");
+    CliRun bob = new CliRun(home.resolve("bob"));
+    Duration ttl = Duration.ofHours(1);
+    bob.succeed("join", sites.a().admin().cluster().invite("bob", List.of(), ttl).token());
+    ClientConfig off = config("alice").withLocationFile(home.resolve("off"));
+    String token = sites.a().admin().cluster().createAccessToken("bob", "", ttl).text();
+    create(off, "/lost/by-device");
+    create(tokenConfig(token), "/lost/by-token");
+    TwoSites.runOnce(link);
+
+    try (Skerry hard = Skerry.connect(config("alice").withHardRetries(_ -> {}));
+        Skerry soft = Skerry.connect(config("bob").withCallTimeout(Duration.ofSeconds(3)))) {
+      assertTrue(hard.files().exists("/lost") && soft.files().exists("/lost"));
+      sites.a().cluster().killAll();
+      assertFails(ErrorCode.UNAVAILABLE, () -> soft.files().stat("/lost"));
+      Future<?> waiting = inBackground(() -> hard.files().createDirectory("/lost/waited", 0755));
+
+      TwoSites.at(sites.b(), link).failover(false);
+      waiting.get(15, TimeUnit.SECONDS);
+      bob.succeed("mkdir", "/lost/by-command");
+      assertTrue(bob.succeed("whoami").contains("bob"));
+      assertTrue(bob.succeed("ls", "/").contains("lost"));
+      create(tokenConfig(token), "/lost/by-token/later");
+      assertEquals(4, atB().list("/lost").toList().size());
+    } finally {
+      restart(sites.a().cluster());
+    }
+    bob.succeed("mkdir", "/lost/a-is-back");
+    assertTrue(atB().exists("/lost/a-is-back"));
+
+    // The device that was off knows only a and b, and a knows of no handover.
+    Site third = sites.addEmptySite("a2");
+    sites.b().admin().cluster().mirrors().delete("lost", sites.b().link("lost").id());
+    Path onward = sites.pair(sites.b(), third, "lost", MirrorPairing.Mode.PUSH).directory().path();
+    TwoSites.at(sites.b(), onward).switchover();
+    sites.a().cluster().killAll();
+    try {
+      create(off, "/lost/two-hops");
+      assertTrue(third.admin().files().exists("/lost/two-hops"));
+    } finally {
+      restart(sites.a().cluster());
+    }
+  }
+
+  @Test
+  @Requires(Feature.FUSE)
+  void mountKeepsItsWorkingDirectoryAndReportsOpenFiles() throws Exception {
+    Path link = sites.mirror("mounted");
+    CliRun alice = CliRun.of(sites.a().cluster(), home, List.of("alice"));
+    String script =
+        """
+        mkdir -p d/e gone; cd d/e; echo old >f; exec 3>>f; sync f
+        echo ready; read line
+        echo lost 2>/dev/null >&3 || echo stale
+        cat f; echo new >g; mv g ../h; ls ..; /bin/pwd | grep -o 'd/e$'
+        """;
+    try (MountProcess mount =
+        MountProcess.start(alice, home.resolve("mnt"), "-o", "writeback", "/mounted")) {
+      var builder = new ProcessBuilder("sh", "-c", script).redirectErrorStream(true);
+      Process shell = builder.directory(mount.dir().toFile()).start();
+      try (BufferedReader output = shell.inputReader()) {
+        assertEquals("ready", output.readLine());
+        TwoSites.at(sites.a(), link).switchover();
+        await().atMost(TwoSites.TIMEOUT).until(() -> hasMoved(mount));
+        shell.getOutputStream().close();
+        assertEquals(List.of("stale", "old", "e", "h", "d/e"), output.lines().toList());
+      } finally {
+        shell.destroy();
+      }
+      try (var reader = atB().open("/mounted/d/h")) {
+        assertEquals("new\n", new String(reader.stream().readAllBytes(), UTF_8));
+      }
+    }
+  }
+
+  private static boolean hasMoved(MountProcess mount) {
+    return mount.dir().resolve("d").toFile().exists()
+        && mount.log().contains("continuing at site b");
+  }
+
+  private static void restart(LocalCluster cluster) {
+    cluster.servers().forEach(it -> cluster.restart(it.name()));
+    cluster.awaitAllUp();
+  }
+
+  private static ClientConfig config(String user) {
+    return sites.a().cluster().config(user, "");
+  }
+
+  private ClientConfig tokenConfig(String token) {
+    var environment = new ProcessEnvironment(Map.of(), home, home);
+    return TokenAccess.config("token", token, Optional.empty(), environment);
+  }
+
+  /// Creates a directory as a command would, with a new client.
+  private static void create(ClientConfig config, String path) throws SkerryException {
+    try (Skerry client = Skerry.connect(config)) {
+      client.files().createDirectory(path, 0755);
+    }
+  }
+
+  private static void writeAndSync(FileEditor editor) throws SkerryException {
+    editor.write(0, new byte[1], 0, 1);
+    editor.sync();
+  }
+
+  private static List<String> names(FileSystem files) throws SkerryException {
+    return files.list("/").toList().stream().map(it -> it.name()).toList();
+  }
+
+  private static FileSystem atA() {
+    return sites.a().admin().files();
+  }
+
+  private static FileSystem atB() {
+    return sites.b().admin().files();
+  }
+
+  private static <T> Future<T> inBackground(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+
+  private static void assertFails(ErrorCode code, Executable call) {
+    SkerryException failure = assertThrows(SkerryException.class, call);
+    assertEquals(code, failure.errorCode(), failure.getMessage());
+  }
+}
