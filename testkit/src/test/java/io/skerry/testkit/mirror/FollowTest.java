@@ -23,7 +23,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.cli.CliRun;
+import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Users' clients reach the new primary of a mirror by themselves (ADR 0053).
 @Tag("e2e")
+@Requires(Feature.FUSE)
 class FollowTest {
   private static TwoSites sites;
 
@@ -176,7 +177,6 @@ class FollowTest {
   }
 
   @Test
-  @Requires(Feature.FUSE)
   void mountKeepsItsWorkingDirectoryAndReportsOpenFiles() throws Exception {
     Path link = sites.mirror("mounted");
     CliRun alice = CliRun.of(sites.a().cluster(), home, List.of("alice"));
