@@ -47,6 +47,7 @@ public final class AccessHandlers implements BindableService {
             it -> exclusively(importing, it.getLink(), link -> importer.apply(link, it)))
         .unary(AccessServiceGrpc.getListAccountIdsMethod(), this::listIds)
         .unary(AccessServiceGrpc.getListAccessNoticesMethod(), this::listNotices)
+        .unary(AccessServiceGrpc.getAdoptAccountsMethod(), new AdoptionCalls(shared)::adopt)
         .build();
   }
 

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
       MirrorSwitchover.class,
       MirrorFailover.class,
       MirrorFailback.class,
+      MirrorAdopt.class,
       MirrorConflicts.class,
       MirrorResolve.class,
       MirrorConfirm.class,

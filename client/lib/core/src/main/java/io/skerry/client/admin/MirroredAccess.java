@@ -49,6 +49,15 @@ public interface MirroredAccess {
   /// Lists the uids and gids that are taken in this cluster, for [AccountIdMap].
   List<AccountId> accountIds(String namespace, String id) throws SkerryException;
 
+  /// Makes this cluster the home of the accounts that came from a lost site. They and their
+  /// credentials then work in all namespaces, and this cluster's users get the roles that
+  /// `everybody` had at that site. For administrators only. Cannot be undone; may be repeated.
+  ///
+  /// @return the names of the users
+  /// @throws SkerryException NOT_FOUND if no account came from that site; NOT_PERMITTED while it is
+  ///   a partner, one of its namespaces is a replica here, or its identity provider is not set up
+  List<String> adoptAccounts(String site) throws SkerryException;
+
   /// Returns the last hundred notices of this side's imports, oldest first.
   List<String> notices(String namespace, String id) throws SkerryException;
 }

@@ -6,6 +6,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.AccessLink;
 import io.skerry.proto.rpc.AccessServiceGrpc;
+import io.skerry.proto.rpc.AdoptAccountsRequest;
 import io.skerry.proto.rpc.ExportAccessReply;
 import io.skerry.proto.rpc.ExportAccessRequest;
 import io.skerry.proto.rpc.ImportAccessReply;
@@ -58,6 +59,15 @@ record AccessCalls(MetadataCalls calls) implements MirroredAccess {
         .stream()
         .map(it -> new AccountId(it.getId(), it.getName(), AccountMessages.keys(it.getKeysList())))
         .toList();
+  }
+
+  @Override
+  public List<String> adoptAccounts(String site) throws SkerryException {
+    var request = AdoptAccountsRequest.newBuilder().setSite(site).build();
+    return List.copyOf(
+        calls
+            .administerIdempotent("", AccessServiceGrpc.getAdoptAccountsMethod(), request)
+            .getUsersList());
   }
 
   @Override
