@@ -254,13 +254,14 @@ class P5PartnerCredentialTest {
   }
 
   private static Skerry connect(Login login) {
-    return Skerry.connect(ClientConfig.ofToken(login).withoutCaches());
+    return Skerry.connect(ClientConfig.ofToken(login).withoutCaches().withoutFollowingMirrors());
   }
 
   private static Skerry connect(Site site, MutualTls device) throws IOException {
     return Skerry.connect(
         ClientConfig.of(site(site).cluster(), site.cluster().metadataServers(), device)
-            .withoutCaches());
+            .withoutCaches()
+            .withoutFollowingMirrors());
   }
 
   private static ClusterAdmin admin(Site site) {
