@@ -72,7 +72,7 @@ class P5PartnerCredentialTest {
   void deviceIsAnOrdinaryUserInTheMirroredNamespacesOnly() throws Exception {
     MutualTls laptop = join(sites.a().admin(), Role.ADMIN, "admin");
     MutualTls monitor = join(sites.a().admin(), Role.OPERATOR, "bob");
-    TwoSites.runOnce(sites.mirror("plans"));
+    TwoSites.runOnce(mirror("plans"));
     NewAccessToken local = admin(sites.b()).createAccessToken("admin", "", TIMEOUT);
 
     try (Skerry guest = connect(login(laptop, sites.b()))) {
@@ -114,7 +114,7 @@ class P5PartnerCredentialTest {
   void tokenKeepsItsDirectoryUnderAnotherUserNameUntilItIsRevoked() throws Exception {
     admin(sites.a()).createUser("carol", 0, List.of());
     admin(sites.b()).createUser("carol", 0, List.of());
-    Path link = sites.mirror("jobs");
+    Path link = mirror("jobs");
     var files = sites.a().admin().files();
     files.createDirectory("/jobs/before", 0755);
     files.createDirectory("/jobs/input", 0755);
@@ -165,7 +165,7 @@ class P5PartnerCredentialTest {
   void revocationsOfBothSitesSurviveAFailback() throws Exception {
     MutualTls lostAtA = join(sites.a().admin(), Role.USER, "bob");
     MutualTls lostAtB = join(sites.a().admin(), Role.USER, "bob");
-    Path link = sites.mirror("ledger");
+    Path link = mirror("ledger");
     TwoSites.runOnce(link);
     assertEquals(
         List.of("a"),
@@ -197,7 +197,7 @@ class P5PartnerCredentialTest {
   @Test
   void newHomeGetsTheDevicesThroughThePartnerAndAdoptsThem() throws Exception {
     MutualTls laptop = join(sites.a().admin(), Role.USER, "alice");
-    Path lost = sites.mirror("data");
+    Path lost = mirror("data");
     TwoSites.runOnce(lost);
     TwoSites.at(sites.b(), lost).failover(false);
     assertFails(
@@ -233,6 +233,12 @@ class P5PartnerCredentialTest {
   private static void openNamespace(Site site, String name) throws IOException {
     MirrorPairing.createNamespaceIfMissing(admin(site), name);
     site.admin().files().setMode("/" + name, 0777);
+    admin(site).grantRole(name, "everybody", NamespaceRole.WRITER);
+  }
+
+  private static Path mirror(String namespace) throws IOException {
+    openNamespace(sites.a(), namespace);
+    return sites.mirror(namespace);
   }
 
   private static MutualTls join(Skerry inviter, Role role, String user)
