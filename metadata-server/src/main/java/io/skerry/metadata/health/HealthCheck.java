@@ -159,7 +159,8 @@ public final class HealthCheck {
                 backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
-        warnings(snapshot, protection),
+        Stream.concat(warnings(snapshot, protection).stream(), mirrors.importWarnings(snapshot))
+            .toList(),
         work.stream().map(progress::movement).toList(),
         syncJobs,
         mirrors,

@@ -11,6 +11,7 @@ import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
 public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   /// A link is behind if its lag exceeds two intervals by this much.
   private static final long LAG_GRACE_MILLIS = 5 * 60_000;
+
+  private static final long IMPORT_WARNING_MILLIS = Duration.ofDays(7).toMillis();
 
   /// Reads the links from the local replicas.
   static MirrorHealth of(RootGroupSnapshot snapshot, LocalGroups groups, long nowMillis) {
@@ -63,6 +66,29 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
                             Subject.namespace(name),
                             "/" + name + ' ' + describe(link)))));
     return lines;
+  }
+
+  /// Returns a warning for each link whose recent imports differ from their source.
+  Stream<HealthNotice> importWarnings(RootGroupSnapshot snapshot) {
+    List<HealthNotice> lines = new ArrayList<>();
+    links.forEach(
+        (name, own) -> {
+          for (Mirror link : own) {
+            long recent =
+                snapshot.accessExchange(link.namespace(), link.id()).notices().stream()
+                    .filter(it -> nowMillis - it.atMillis() < IMPORT_WARNING_MILLIS)
+                    .count();
+            if (recent > 0) {
+              String text =
+                  "mirror %1$s has %2$d new notice(s) about imported accounts; see: skerry mirror status %1$s"
+                      .formatted(link.name(), recent);
+              lines.add(
+                  new HealthNotice(
+                      NoticeCode.MIRROR_ACCOUNTS_DIFFER, Subject.namespace(name), text));
+            }
+          }
+        });
+    return lines.stream();
   }
 
   private String describe(Mirror link) {

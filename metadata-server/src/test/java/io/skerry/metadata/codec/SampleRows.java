@@ -2,6 +2,7 @@ package io.skerry.metadata.codec;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.AccountHistory;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialOrigin;
@@ -11,6 +12,7 @@ import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
@@ -81,6 +83,7 @@ import io.skerry.metadata.model.keys.Reencryption;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
@@ -105,6 +108,7 @@ import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
@@ -138,6 +142,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// Sample rows of every type, with boundary values.
 public final class SampleRows {
@@ -383,6 +388,20 @@ public final class SampleRows {
           new DeletedNamespace(3, "old", 77),
           new DeletedAccount(false, 1005, "carol", 1_900_000_000_000L),
           new DeletedAccount(true, 3000, "staff", 0),
+          new LinkedAccount(
+              1006,
+              List.of(new AccountKey(false, "c", 1000), new AccountKey(false, "d", 1006)),
+              new LinkedAccount.Origin("dave", "paris"),
+              List.of("c"),
+              new AccountHistory(
+                  3, 9, new TreeMap<>(Map.of(3000, 2)), 1, List.of(new IdRange(5, 6))),
+              new LinkedAccount.Seen("dave.paris", 10)),
+          new AccessExchange(
+              7,
+              "id",
+              new AccessExchange.Version(1, "e"),
+              new AccessExchange.Version(2, "i"),
+              List.of(new AccessExchange.Notice("n", 3))),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
           new SiteName("paris"),
           new MirrorPartner(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /// Two independent clusters of one metadata server and one storage node each, with the site names
 /// `a` and `b`. Site a has the users alice and bob; b has only its administrator. For tests tagged
@@ -83,13 +84,20 @@ public final class TwoSites implements AutoCloseable {
   /// Links an existing namespace of one site to one of the same name at another.
   public MirrorPairing.Result pair(Site from, Site to, String namespace, MirrorPairing.Mode mode)
       throws IOException {
+    return pair(from, to, namespace, mode, Set.of());
+  }
+
+  /// Like [#pair(Site, Site, String, MirrorPairing.Mode)], and merges accounts.
+  public MirrorPairing.Result pair(
+      Site from, Site to, String namespace, MirrorPairing.Mode mode, Set<String> merge)
+      throws IOException {
     MirrorPairing.createNamespaceIfMissing(to.admin().cluster(), namespace);
     String token = to.admin().cluster().mirrors().createToken(namespace, TIMEOUT);
     return MirrorPairing.pair(
         from.admin(),
         directory.resolve("links-" + from.name() + '-' + to.name()),
         new MirrorPairing.Request(
-            namespace, token, Optional.empty(), mode, Optional.empty(), false));
+            namespace, token, Optional.empty(), mode, Optional.empty(), false, merge));
   }
 
   /// Runs one complete round of a link whose service is not running.

@@ -12,18 +12,12 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.FileType;
-import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.ConflictPolicy;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
-import io.skerry.sync.internal.cluster.ClusterEndpoint;
-import io.skerry.sync.internal.endpoint.Attributes;
-import io.skerry.sync.internal.endpoint.Entry;
-import io.skerry.sync.internal.endpoint.Operation;
-import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.sync.namespace.TreeComparison;
 import io.skerry.sync.namespace.TwoWayReplicator;
@@ -31,10 +25,8 @@ import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -158,26 +150,6 @@ class TwoWayReplicatorTest extends TwoNamespaces {
     assertEquals(BOB_READS, files.attributes().acl(b + "d/f").access());
     assertEquals(List.of(), files.attributes().list(b + "d/f"));
     assertEquals(2, files.versions().list(b + "d/f").size());
-  }
-
-  @Test
-  void unknownNamesAndAssignedIdsFailOnlyTheirPath() throws IOException {
-    put(a + "bobs", "", "bob", 0600);
-    List<Operation> operations = new ArrayList<>();
-    for (String owner : List.of("stranger", "" + files.stat(a + "bobs").uid(), "alice")) {
-      String metadata = new PosixMetadata(owner, "alice", List.of(), List.of(), Map.of()).encode();
-      operations.add(
-          new Operation(
-              owner, Entry.ABSENT, new Operation.MakeDirectory(new Attributes(0700, 0, metadata))));
-    }
-    try (var endpoint =
-        ClusterEndpoint.exact(
-            admin, b, AccountTranslation.NONE, ClusterEndpoint.MergeInputs.REFUSED)) {
-      String outcomes = endpoint.apply(operations).toString();
-      assertTrue(
-          outcomes.matches("(?s).*skerry user create stranger.*belongs to \"bob\".*"), outcomes);
-      assertEquals(Set.of("alice"), endpoint.list("").keySet());
-    }
   }
 
   @Test

@@ -57,6 +57,7 @@ class P5OperatorRoleTest {
       KeyService/DescribeCa
       KeyService/ListKeys
       MirrorService/ListMirrors
+      AccessService/ListAccessNotices
       PartnerService/LocateNamespaces
       SignOnService/DescribeProvider
       StoreService/ListStores

@@ -33,6 +33,7 @@ final class FileAclsTest {
         Optional.empty(),
         Optional.empty(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

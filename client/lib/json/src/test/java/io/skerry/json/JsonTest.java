@@ -66,7 +66,8 @@ class JsonTest {
 
   @Test
   void numbersHaveThePosixNotation() {
-    assertJson("{'name':'g','gid':4294967294}", new UserGroup("g", -2));
+    assertJson(
+        "{'name':'g','gid':4294967294,'homeSite':'a'}", new UserGroup("g", -2, Optional.of("a")));
     assertJson(
         "{'mode':'044','inode':'9007199254740993','size':5}", new Entry(044, (1L << 53) + 1, 5));
     assertJson(

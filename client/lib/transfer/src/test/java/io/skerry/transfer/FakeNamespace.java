@@ -68,6 +68,7 @@ public final class FakeNamespace {
             Optional.empty(),
             Optional.empty(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
     ClusterAdmin cluster = fake(ClusterAdmin.class, Map.of("whoAmI", args -> caller));
     return fake(Skerry.class, Map.of("files", args -> files(), "cluster", args -> cluster));

@@ -4,6 +4,7 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.AccountId;
 import io.skerry.proto.types.AccountIdMap;
+import io.skerry.proto.types.AccountIdMap.Flow;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.PosixId;
@@ -40,9 +41,10 @@ final class LinkAccounts {
 
   private record Translation(boolean isGroup, int local, int remote) {}
 
-  /// @param source the side whose IDs take precedence
+  private record Direction(Side source, Flow flow) {}
+
   private record Accounts(
-      Side source,
+      Direction direction,
       Map<Name, Integer> ids,
       Set<Id> taken,
       AccountIdMap toRemote,
@@ -70,26 +72,27 @@ final class LinkAccounts {
     outdated.set(true);
   }
 
-  /// A superseded primary is the source of what a failback rescues.
-  private Side source() {
+  private Direction direction() {
     LinkRows rows = link.rows();
+    Flow otherwise = rows.local().role() == Role.PEER ? Flow.BOTH_WAYS : Flow.NONE;
     return rows.find(Role.REPLICA)
-        .map(Side::other)
-        .or(() -> rows.find(Role.FROZEN))
-        .orElse(Side.LOCAL);
+        .map(replica -> new Direction(replica.other(), Flow.TO_TARGET))
+        .orElse(new Direction(Side.LOCAL, otherwise));
   }
 
   private Accounts current() throws SkerryException {
-    Optional<Accounts> known = loaded.filter(it -> !outdated.get() && it.source() == source());
+    Optional<Accounts> known =
+        loaded.filter(it -> !outdated.get() && it.direction().equals(direction()));
     return known.isPresent() ? known.get() : load();
   }
 
   private Accounts load() throws SkerryException {
     synchronized (loading) {
-      Side source = source();
-      if (outdated.getAndSet(false) || loaded.filter(it -> it.source() == source).isEmpty()) {
+      Direction direction = direction();
+      if (outdated.getAndSet(false)
+          || loaded.filter(it -> it.direction().equals(direction)).isEmpty()) {
         try {
-          loaded = Optional.of(read(source));
+          loaded = Optional.of(read(direction));
         } catch (SkerryException e) {
           invalidate();
           throw e;
@@ -99,7 +102,8 @@ final class LinkAccounts {
     }
   }
 
-  private Accounts read(Side source) throws SkerryException {
+  private Accounts read(Direction direction) throws SkerryException {
+    Side source = direction.source();
     Map<Name, Integer> ids = new HashMap<>();
     Set<Id> taken = new HashSet<>();
     List<List<AccountId>> lists = new ArrayList<>();
@@ -111,11 +115,9 @@ final class LinkAccounts {
         taken.add(new Id(side, account.isGroup(), account.id()));
       }
     }
-    AccountIdMap map =
-        AccountIdMap.between(
-            lists.getFirst(), lists.getLast(), link.local().row().role() == Role.PEER);
+    AccountIdMap map = AccountIdMap.between(lists.getFirst(), lists.getLast(), direction.flow());
     AccountIdMap toRemote = source == Side.LOCAL ? map : map.inverse();
-    return new Accounts(source, ids, taken, toRemote, toRemote.inverse());
+    return new Accounts(direction, ids, taken, toRemote, toRemote.inverse());
   }
 
   /// Returns the translation for one side.
@@ -125,7 +127,7 @@ final class LinkAccounts {
       public String toCommon(boolean isGroup, String name, OptionalInt id) throws SkerryException {
         int own = resolve(new Name(side, isGroup, name), id);
         int local = side == Side.LOCAL ? own : current().toLocal().id(isGroup, own);
-        if (side == source() && used.size() < MAX_RECORDED) {
+        if (new Direction(side, Flow.TO_TARGET).equals(direction()) && used.size() < MAX_RECORDED) {
           used.add(new Translation(isGroup, local, current().toRemote().id(isGroup, local)));
         }
         return Integer.toUnsignedString(local);

@@ -131,6 +131,7 @@ final class FakeSide {
             Optional.empty(),
             Optional.empty(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
     ClusterAdmin cluster =
         fake(ClusterAdmin.class, Map.of("mirrors", _ -> mirrors, "whoAmI", _ -> caller));

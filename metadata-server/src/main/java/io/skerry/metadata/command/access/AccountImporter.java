@@ -46,6 +46,13 @@ final class AccountImporter {
       return;
     }
     LinkedAccount account = merge(sent, known).or(() -> known).orElseGet(() -> reserve(sent));
+    if (isReassigned(sent, account)) {
+      notice(
+          sent,
+          "is not imported: a restore gave its ID, and so its files, to %s"
+              .formatted(index.name(account.isGroup(), account.id())));
+      return;
+    }
     if (!mayChange(account)) {
       if (sent.isDeleted() != index.name(account.isGroup(), account.id()).isEmpty()) {
         notice(sent, "exists at only one site, and this link may not change it here");
@@ -73,6 +80,16 @@ final class AccountImporter {
     int id =
         AccountIdMap.place(sent.keys().getFirst().id(), it -> index.isTaken(sent.isGroup(), it));
     return LinkedAccount.reserved(id, sent.keys());
+  }
+
+  /// Returns whether this cluster gave the account's ID to another after it was restored from an
+  /// older backup.
+  private boolean isReassigned(CarriedAccount sent, LinkedAccount account) {
+    LinkedAccount current = index.current(account);
+    return sent.keys().getFirst().home().equals(index.cluster())
+        && sent.history().exists()
+        && sent.history().life() == current.history().life()
+        && !sent.origin().name().equals(current.origin().name());
   }
 
   /// A partner may change its own accounts, those that it has exchanged with this cluster, and

@@ -132,10 +132,12 @@ public final class AccountIndex {
         .toList();
   }
 
-  /// Returns the existing user with one of these keys, if a partner's links may change it.
-  public Optional<User> userSharedWith(String partner, List<AccountKey> keys) {
-    return find(keys)
-        .filter(it -> !it.isGroup() && it.partners().contains(partner))
+  /// Returns the local user for a partner's existing one, if the partner's links may change it and
+  /// its uid has not been given to somebody else.
+  public Optional<User> userSharedWith(String partner, CarriedAccount sent) {
+    return find(sent.keys())
+        .filter(it -> sent.history().exists() && !it.isGroup() && it.partners().contains(partner))
+        .filter(it -> current(it).origin().name().equals(sent.origin().name()))
         .flatMap(it -> user(it.id()));
   }
 

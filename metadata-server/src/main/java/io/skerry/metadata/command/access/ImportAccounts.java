@@ -24,7 +24,8 @@ public record ImportAccounts(
   /// @param site its name
   /// @param merged accepts the names under which an administrator has declared a local account and
   ///   the partner's to be the same
-  /// @param oneWay whether this side is a replica, whose files the link can give other owners
+  /// @param oneWay whether this cluster has only replicas of the partner's namespaces, whose files
+  ///   the links can give other owners
   public record Partner(String cluster, String site, Predicate<String> merged, boolean oneWay) {}
 
   @Override

@@ -148,7 +148,7 @@ final class AccessImporter {
             context.partner(),
             context.link().config().peer().siteName(),
             name -> merge.contains(name) || merge.contains(ALL),
-            context.link().role() == MirrorConfig.Role.REPLICA);
+            !merge.isEmpty() && onlyReceivesFrom(context.partner()));
     Map<Integer, List<AccountKey>> groups = new TreeMap<>();
     accounts.stream().filter(CarriedAccount::isGroup).forEach(it -> groups.put(it.id(), it.keys()));
     List<CarriedAccount> ordered = accounts.stream().sorted(CarriedAccount.IMPORT_ORDER).toList();
@@ -175,6 +175,13 @@ final class AccessImporter {
     return notices;
   }
 
+  private boolean onlyReceivesFrom(String partner) {
+    return shared.resolver().groups().data().stream()
+        .flatMap(group -> shared.calls().read(group, view -> view.scanAll(Mirror.all())).stream())
+        .filter(it -> it.config().peer().clusterId().equals(partner))
+        .allMatch(it -> it.role() == MirrorConfig.Role.REPLICA);
+  }
+
   private boolean isMerged(LinkContext context, String name) {
     RootGroupSnapshot rows = shared.resolver().snapshot();
     return rows.user(name)
@@ -190,11 +197,7 @@ final class AccessImporter {
     RootGroupSnapshot rows = shared.resolver().snapshot();
     Map<Integer, User> users = new TreeMap<>();
     for (CarriedAccount account : accounts) {
-      if (account.history().exists()) {
-        index
-            .userSharedWith(context.partner(), account.keys())
-            .ifPresent(it -> users.put(account.id(), it));
-      }
+      index.userSharedWith(context.partner(), account).ifPresent(it -> users.put(account.id(), it));
     }
     List<AccountId> sent =
         accounts.stream().map(it -> new AccountId(it.id(), "", it.keys())).toList();
@@ -202,7 +205,11 @@ final class AccessImporter {
         context.isLocal(rows)
             ? AccountIdMap.IDENTITY
             : AccountIdMap.between(
-                sent, index.ids(), context.link().role() == MirrorConfig.Role.PEER);
+                sent,
+                index.ids(),
+                context.link().role() == MirrorConfig.Role.PEER
+                    ? AccountIdMap.Flow.BOTH_WAYS
+                    : AccountIdMap.Flow.TO_TARGET);
     Namespace namespace = rows.namespace(context.namespace().name()).orElse(context.namespace());
     return new AccessTarget(namespace, context.data(), context.link(), ids, users, notices);
   }

@@ -18,6 +18,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.AccessLink;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// The side of a link that a call names, which the caller may use.
@@ -30,11 +31,16 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
   static LinkContext resolve(HandlerDependencies shared, AccessLink request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver resolver = shared.resolver();
-    Caller caller = resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdmin();
+    // RoleMethods limits an operator to the notices.
+    boolean operator = RequestResolver.isOperator();
+    Caller caller =
+        resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdminOrOperator();
     String name = request.getNamespace();
-    if (RequestResolver.mirrorNamespace().filter(it -> !it.equals(name)).isPresent()) {
+    Optional<String> own = RequestResolver.mirrorNamespace();
+    if (own.filter(it -> !it.equals(name)).isPresent()) {
       throw new RpcException(
-          ErrorCode.PERMISSION_DENIED, "the mirror identity is restricted to another namespace");
+          ErrorCode.PERMISSION_DENIED,
+          "the mirror identity is restricted to namespace \"" + own.get() + '"');
     }
     Namespace namespace =
         resolver
@@ -54,7 +60,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
                         .filter(
                             it ->
                                 it.id().equals(request.getLinkId())
-                                    && MirrorAccess.mayUse(caller, it))
+                                    && (operator || MirrorAccess.mayUse(caller, it)))
                         .findFirst()
                         .map(it -> Statements.Side.of(view, it))
                         .orElseThrow(() -> RejectedException.notFound("No such mirror link")));

@@ -249,6 +249,7 @@ final class ClusterReplies {
         .setGid(user.gid())
         .setGroup(rows.groupName(user.gid()))
         .addAllGroups(user.groups().stream().map(rows::groupName).toList())
+        .setHomeSite(homeSite(rows, false, user.uid()))
         .setRevokedAtMillis(user.revokedAtMillis())
         .addAllImpersonationRanges(
             user.impersonatedUids().stream().map(RequestMapper::range).toList())
@@ -286,8 +287,19 @@ final class ClusterReplies {
 
   static ListGroupsReply groups(RootGroupSnapshot rows) {
     ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
-    rows.userGroups().forEach(group -> reply.addGroups(group(group)));
+    rows.userGroups()
+        .forEach(
+            group ->
+                reply.addGroups(
+                    group(group).toBuilder().setHomeSite(homeSite(rows, true, group.gid()))));
     return reply.build();
+  }
+
+  private static String homeSite(RootGroupSnapshot rows, boolean isGroup, int id) {
+    return rows.linkedAccount(isGroup, id)
+        .filter(it -> !it.hasHome(rows.cluster().orElseThrow().cluster()))
+        .map(it -> it.origin().site())
+        .orElse("");
   }
 
   static UserGroupInfo group(UserGroup group) {

@@ -4,11 +4,15 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.types.AccountIdMap;
+import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.Impersonation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /// Computes the effective identity of an impersonating caller: the impersonated user's uid and
 /// groups under the caller's own principal, never with superuser privileges.
@@ -22,12 +26,19 @@ final class ImpersonationPolicy {
   /// @param user the authenticated caller's row
   /// @throws RpcException `NOT_PERMITTED` if the caller may not impersonate the claimed uid
   static Caller effectiveCaller(
-      Caller authenticated, User user, Impersonation claim, RootGroupSnapshot rows) {
-    if (claim.uid() == 0) {
+      Caller authenticated, User user, Impersonation sent, RootGroupSnapshot rows) {
+    if (sent.uid() == 0) {
       throw notPermitted(authenticated, "uid 0, the initial administrator");
     }
-    if (!authenticated.isAdministrator() && !user.mayImpersonate(claim.uid())) {
-      throw notPermitted(authenticated, "uid " + Integer.toUnsignedLong(claim.uid()));
+    if (!authenticated.isAdministrator() && !user.mayImpersonate(sent.uid())) {
+      throw notPermitted(authenticated, "uid " + Integer.toUnsignedLong(sent.uid()));
+    }
+    Impersonation claim = inLocalIds(sent, user, rows);
+    if (!authenticated.isAdministrator()
+        && rows.linkedAccount(false, claim.uid()).isPresent()
+        && Collections.disjoint(rows.homes(claim.uid()), rows.homes(user.uid()))) {
+      throw notPermitted(
+          authenticated, "uid " + Integer.toUnsignedLong(sent.uid()) + " of another site");
     }
     if (rows.isDeletedUid(claim.uid())) {
       throw notPermitted(authenticated, "deleted uid " + Integer.toUnsignedLong(claim.uid()));
@@ -47,6 +58,35 @@ final class ImpersonationPolicy {
         List.copyOf(groups),
         false,
         authenticated.scope());
+  }
+
+  /// An imported user's ranges and claims have the IDs of its home cluster.
+  private static Impersonation inLocalIds(Impersonation claim, User user, RootGroupSnapshot rows) {
+    return rows.linkedAccount(false, user.uid())
+        .map(it -> it.keys().getFirst().home())
+        .filter(home -> !home.equals(rows.cluster().orElseThrow().cluster()))
+        .map(
+            home ->
+                new Impersonation(
+                    localId(new AccountKey(false, home, claim.uid()), rows),
+                    localId(new AccountKey(true, home, claim.gid()), rows),
+                    claim.groups().stream()
+                        .map(gid -> localId(new AccountKey(true, home, gid), rows))
+                        .toList()))
+        .orElse(claim);
+  }
+
+  private static int localId(AccountKey key, RootGroupSnapshot rows) {
+    IntPredicate taken =
+        key.isGroup()
+            ? rows::isClusterGid
+            : uid ->
+                rows.userByUid(uid).isPresent()
+                    || rows.isDeletedUid(uid)
+                    || rows.linkedAccount(false, uid).isPresent();
+    return key.id() == 0
+        ? 0
+        : rows.linkedId(key).orElseGet(() -> AccountIdMap.place(key.id(), taken));
   }
 
   private static RpcException notPermitted(Caller authenticated, String target) {

@@ -38,6 +38,9 @@ public enum NoticeCode implements DiagnosticCode {
   PROVIDER_ACCOUNTS_UNCONFIRMED(
       "This site became the primary, and no identity provider confirms the imported accounts. A person who leaves keeps access until revoked.",
       "Configure the same provider with `skerry sso configure`, and run `skerry sso link --imported`."),
+  MIRROR_ACCOUNTS_DIFFER(
+      "In the last week, a mirror link imported an account under another name or ID, or did not apply a change.",
+      "See `skerry mirror status`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),
   DRAIN_PROGRESS("A storage node's replicas are being copied to other nodes.", "None."),

@@ -38,23 +38,28 @@ public final class AccountIdMap {
     return placed;
   }
 
-  /// Returns the translation between two clusters. An account that the other cluster has yet to
-  /// import gets the ID that the import will choose.
-  ///
-  /// @param mutual whether the source imports the target's accounts too. Otherwise their IDs may be
-  ///   in use at the source without a name, and are avoided.
-  public static AccountIdMap between(
-      List<AccountId> source, List<AccountId> target, boolean mutual) {
+  /// The direction in which accounts are imported at present.
+  public enum Flow {
+    TO_TARGET,
+    BOTH_WAYS,
+    /// As before a failback, when both sides have been the primary.
+    NONE
+  }
+
+  /// Returns the translation between two clusters. An account that the other cluster is about to
+  /// import gets the ID that the import will choose. One that it does not import gets a shifted ID,
+  /// because its own may be in use there without a name.
+  public static AccountIdMap between(List<AccountId> source, List<AccountId> target, Flow flow) {
     return new AccountIdMap(
-        pair(only(source, false), only(target, false), mutual),
-        pair(only(source, true), only(target, true), mutual));
+        pair(only(source, false), only(target, false), flow),
+        pair(only(source, true), only(target, true), flow));
   }
 
   private static List<AccountId> only(List<AccountId> accounts, boolean groups) {
     return accounts.stream().filter(it -> it.isGroup() == groups && it.id() != 0).toList();
   }
 
-  private static Pairs pair(List<AccountId> source, List<AccountId> target, boolean mutual) {
+  private static Pairs pair(List<AccountId> source, List<AccountId> target, Flow flow) {
     Map<AccountKey, Integer> byKey = new HashMap<>();
     target.forEach(account -> account.keys().forEach(key -> byKey.put(key, account.id())));
     Pairs pairs = new Pairs();
@@ -65,24 +70,23 @@ public final class AccountIdMap {
           .findFirst()
           .ifPresent(id -> pairs.add(account.id(), id));
     }
-    Set<Integer> atTarget = new HashSet<>(target.stream().map(AccountId::id).toList());
-    for (AccountId account : source) {
+    addUnpaired(pairs, source, target, flow != Flow.NONE);
+    addUnpaired(pairs.inverse(), target, source, flow == Flow.BOTH_WAYS);
+    return pairs;
+  }
+
+  private static void addUnpaired(
+      Pairs pairs, List<AccountId> from, List<AccountId> to, boolean imported) {
+    Set<Integer> taken = new HashSet<>(pairs.backward.keySet());
+    to.forEach(account -> taken.add(account.id()));
+    for (AccountId account : from) {
       if (!pairs.forward.containsKey(account.id())) {
-        int id = place(account.origin().id(), atTarget::contains);
-        atTarget.add(id);
+        int own = account.origin().id();
+        int id = place(own, it -> taken.contains(it) || (!imported && it == own));
+        taken.add(id);
         pairs.add(account.id(), id);
       }
     }
-    Set<Integer> atSource = new HashSet<>(pairs.forward.keySet());
-    for (AccountId account : target) {
-      if (!pairs.backward.containsKey(account.id())) {
-        int own = account.origin().id();
-        int id = place(own, it -> atSource.contains(it) || (!mutual && it == own));
-        atSource.add(id);
-        pairs.add(id, account.id());
-      }
-    }
-    return pairs;
   }
 
   /// Returns the target's uid for a uid of the source.

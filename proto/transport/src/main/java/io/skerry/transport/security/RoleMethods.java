@@ -20,6 +20,7 @@ final class RoleMethods {
               methods("Store", "ListStores"),
               methods("SignOn", "DescribeProvider"),
               methods("Key", "ListKeys DescribeCa"),
+              methods("Access", "ListAccessNotices"),
               methods("Mirror", "ListMirrors"),
               methods("Partner", "LocateNamespaces"),
               methods("SyncJob", "ListSyncJobs"))

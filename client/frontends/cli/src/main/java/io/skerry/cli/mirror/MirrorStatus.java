@@ -41,7 +41,10 @@ final class MirrorStatus extends Subcommand {
           } else if (links.isEmpty()) {
             printLine("no links; see: skerry mirror create --help");
           } else {
-            links.forEach(this::print);
+            for (MirrorLink link : links) {
+              print(link);
+              printNotices(cluster.mirroredAccess().notices(link.namespace(), link.id()));
+            }
           }
         });
   }
@@ -83,6 +86,11 @@ final class MirrorStatus extends Subcommand {
                     FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
     field("error", report.error());
     field("next step", nextStep(link));
+  }
+
+  private void printNotices(List<String> notices) {
+    field("import notices", notices.isEmpty() ? "" : String.valueOf(notices.size()));
+    notices.forEach(notice -> printLine("    " + notice));
   }
 
   private static String nextStep(MirrorLink link) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 /// @param impersonationRanges uids that the user may impersonate in file operations
 /// @param provider empty for a local account, and unless the caller is this user, an operator or an
 ///   administrator
+/// @param homeSite the site from which a mirror link imported the account; empty for a local one
 public record UserAccount(
     String name,
     int uid,
@@ -27,7 +28,8 @@ public record UserAccount(
     Optional<Instant> lastActive,
     Optional<Instant> revokedAt,
     List<IdRange> impersonationRanges,
-    Optional<ProviderAccount> provider) {
+    Optional<ProviderAccount> provider,
+    Optional<String> homeSite) {
   public UserAccount {
     groups = List.copyOf(groups);
     impersonationRanges = List.copyOf(impersonationRanges);

@@ -130,6 +130,7 @@ class AclMappingTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
         for (int index = 0; index < PERMISSIONS.length; index++) {
           int bit = index;

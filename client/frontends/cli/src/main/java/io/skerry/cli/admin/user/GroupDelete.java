@@ -36,7 +36,10 @@ public final class GroupDelete extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     UserGroup group =
         cluster.findGroup(name).orElseThrow(() -> CommandException.of(name + ": no such group"));
-    confirmation.require(terminal(), name, "group " + name + " with all grants");
+    confirmation.require(
+        terminal(),
+        name,
+        "group " + name + " with all grants" + UserList.formatDeletionAtHome(group.homeSite()));
     cluster.deleteGroup(name, removeMembers);
     printLine(
         json

@@ -20,10 +20,10 @@ public final class GroupList extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    Table table = new Table("GROUP", "GID");
+    Table table = new Table("GROUP", "GID", "FROM SITE");
     List<UserGroup> groups = cluster.groups();
     for (UserGroup group : groups) {
-      table.row(group.name(), Integer.toUnsignedLong(group.gid()));
+      table.row(group.name(), Integer.toUnsignedLong(group.gid()), group.homeSite().orElse(""));
     }
     if (json) {
       terminal().json(groups);

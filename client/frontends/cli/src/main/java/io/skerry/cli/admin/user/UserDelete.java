@@ -34,7 +34,13 @@ public final class UserDelete extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     UserAccount user =
         cluster.findUser(name).orElseThrow(() -> CommandException.of(name + ": no such user"));
-    confirmation.require(terminal(), name, "user " + name + " with all credentials and grants");
+    confirmation.require(
+        terminal(),
+        name,
+        "user "
+            + name
+            + " with all credentials and grants"
+            + UserList.formatDeletionAtHome(user.homeSite()));
     cluster.deleteUser(name);
     printLine(
         json

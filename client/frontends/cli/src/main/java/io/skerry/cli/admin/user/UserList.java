@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,7 +48,8 @@ public final class UserList extends AdminCommand {
             "LAST ACTIVE",
             "SSO",
             "REVOKED",
-            "MAY IMPERSONATE");
+            "MAY IMPERSONATE",
+            "FROM SITE");
     for (UserAccount user : users) {
       table.row(
           user.name(),
@@ -59,9 +61,17 @@ public final class UserList extends AdminCommand {
           CredentialList.lastActive(user.lastActive()),
           user.provider().map(UserList::formatLease).orElse(""),
           formatRevokedAt(user),
-          formatImpersonation(user, ""));
+          formatImpersonation(user, ""),
+          user.homeSite().orElse(""));
     }
     table.print(terminal());
+  }
+
+  /// Returns what deleting an imported account also does, to follow the account's name.
+  static String formatDeletionAtHome(Optional<String> homeSite) {
+    return homeSite
+        .map(it -> ", and at site " + it + " once a mirror copies from here to there")
+        .orElse("");
   }
 
   /// Formats the state of an account from the identity provider.

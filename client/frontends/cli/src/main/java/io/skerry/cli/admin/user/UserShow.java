@@ -46,6 +46,7 @@ public final class UserShow extends AdminCommand {
                 "revoked:",
                 user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
             .row("may impersonate:", UserList.formatImpersonation(user, "none"));
+    user.homeSite().ifPresent(site -> table.row("from site:", site));
     user.provider().ifPresent(account -> addProvider(table, account));
     table.print(terminal());
   }

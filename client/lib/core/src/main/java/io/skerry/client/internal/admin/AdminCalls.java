@@ -342,16 +342,14 @@ public final class AdminCalls implements ClusterAdmin {
                 ClusterServiceGrpc.getCreateGroupMethod(),
                 id -> CreateGroupRequest.newBuilder().setId(id).setName(name).setGid(gid).build())
             .getGroup();
-    return new UserGroup(group.getName(), group.getGid());
+    return ClusterMapper.group(group);
   }
 
   @Override
   public List<UserGroup> groups() throws SkerryException {
     var request = ListGroupsRequest.getDefaultInstance();
     var reply = calls.queryCluster(ClusterServiceGrpc.getListGroupsMethod(), request);
-    return reply.getGroupsList().stream()
-        .map(group -> new UserGroup(group.getName(), group.getGid()))
-        .toList();
+    return reply.getGroupsList().stream().map(ClusterMapper::group).toList();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NodeTelemetry;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.rpc.AsyncSiteInfo;
@@ -24,6 +25,7 @@ import io.skerry.proto.rpc.NoticeInfo;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
+import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.MirrorConfig;
@@ -183,6 +185,13 @@ final class ClusterMapper {
     return Collections.unmodifiableMap(roles);
   }
 
+  static UserGroup group(UserGroupInfo group) {
+    return new UserGroup(
+        group.getName(),
+        group.getGid(),
+        Optional.of(group.getHomeSite()).filter(it -> !it.isEmpty()));
+  }
+
   static UserAccount user(UserInfo user) {
     return new UserAccount(
         user.getName(),
@@ -200,7 +209,8 @@ final class ClusterMapper {
             .toList(),
         user.hasProvider()
             ? Optional.of(SignOnCalls.account(user.getProvider()))
-            : Optional.empty());
+            : Optional.empty(),
+        Optional.of(user.getHomeSite()).filter(it -> !it.isEmpty()));
   }
 
   static UpgradeStatus upgrade(UpgradeReply reply) {

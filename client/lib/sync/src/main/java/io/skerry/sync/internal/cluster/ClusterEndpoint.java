@@ -86,8 +86,7 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
-  /// attributes change in one atomic step. A change fails for its path if it names an unknown user
-  /// or group, or an ID that has a name here.
+  /// attributes change in one atomic step. Users and groups are in their common form.
   ///
   /// A change never affects the other hard links of a file, and a new entry is stale if its
   /// directory was replaced since it was observed.
