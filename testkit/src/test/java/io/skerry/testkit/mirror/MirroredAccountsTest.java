@@ -13,6 +13,8 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.LinkDirectory;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
@@ -24,13 +26,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Users and groups travel with the files, between clusters whose names and IDs collide.
 @Tag("e2e")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MirroredAccountsTest {
   private static final int SHIFT = 1 << 30;
   private static TwoSites sites;
@@ -72,7 +78,9 @@ class MirroredAccountsTest {
         .collect(Collectors.toSet());
   }
 
+  /// Runs first, because a late merge needs b to have only replicas.
   @Test
+  @Order(1)
   void noOwnerOrAclEntryStopsTheRecoveryPointOrPassesToAStranger() throws IOException {
     first.cluster().createUser("trudy", 5001, List.of());
     second.cluster().createUser("trudy", 5001, List.of());
@@ -139,7 +147,10 @@ class MirroredAccountsTest {
       site.files().list("/hr").forEach(file -> owners.add(file.owner()));
       assertEquals(List.of("alone", "north", "south"), owners);
     }
-    assertTrue(first.cluster().health().toString().contains("MIRROR_ACCOUNTS_DIFFER"));
+    List<HealthNotice> warnings = first.cluster().health().warnings();
+    assertTrue(
+        warnings.stream().anyMatch(it -> it.code() == NoticeCode.MIRROR_ACCOUNTS_DIFFER),
+        warnings::toString);
   }
 
   @Test

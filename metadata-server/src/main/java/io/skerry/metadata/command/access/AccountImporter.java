@@ -177,6 +177,9 @@ final class AccountImporter {
         notice(sent, "stays deleted here");
       }
     }
+    if (!sent.isGroup() && sent.history().exists()) {
+      update.setPrimaryGroup(primaryGid(sent));
+    }
     update.merge(sent);
     update.notices().forEach(it -> notice(sent, it));
     return update.result();
@@ -234,7 +237,10 @@ final class AccountImporter {
 
   private boolean isFree(String name, boolean isGroup, int gid) {
     return state.get(UserGroup.key(name)).filter(it -> it.gid() != gid).isEmpty()
-        && state.get(User.key(name)).filter(it -> !isGroup || it.gid() != gid).isEmpty();
+        && state
+            .get(User.key(name))
+            .filter(it -> !isGroup || index.group(it.gid()).isPresent())
+            .isEmpty();
   }
 
   private static String noun(CarriedAccount sent) {

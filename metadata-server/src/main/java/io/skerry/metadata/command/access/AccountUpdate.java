@@ -99,6 +99,23 @@ final class AccountUpdate {
     markSeen();
   }
 
+  /// Follows a user that was created again at its home with the same uid, and so another gid.
+  void setPrimaryGroup(int gid) {
+    user()
+        .filter(it -> !home && it.gid() != gid && index.group(it.gid()).isEmpty())
+        .map(
+            it ->
+                new User(
+                    it.name(),
+                    it.uid(),
+                    gid,
+                    it.groups(),
+                    it.revokedAtMillis(),
+                    it.impersonatedUids(),
+                    false))
+        .ifPresent(this::put);
+  }
+
   /// Follows a deletion at the partner, as far as that is safe.
   void delete() throws RejectedException {
     Optional<String> obstacle = obstacleToDeletion();
@@ -117,7 +134,7 @@ final class AccountUpdate {
     }
     boolean used =
         account.isGroup()
-            && (index.users().stream().anyMatch(it -> it.gid() == account.id())
+            && ((home && index.users().stream().anyMatch(it -> it.gid() == account.id()))
                 || DeleteUserGroup.isMapped(state, index.group(account.id()).orElseThrow()));
     return used
         ? Optional.of("it is a primary group or in the identity provider's mapping")

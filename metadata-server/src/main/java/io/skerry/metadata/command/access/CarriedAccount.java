@@ -14,10 +14,14 @@ import java.util.List;
 /// @param history [AccountHistory#RESERVED] for an account without access to the namespace
 public record CarriedAccount(
     int id, List<AccountKey> keys, LinkedAccount.Origin origin, int gid, AccountHistory history) {
-  /// Deletions come first because they free names, and users last because they refer to groups.
+  /// Deletions come first because they free names, and groups before the users that refer to them.
+  /// Existing accounts get their IDs before reserved ones do, and a former primary's before the
+  /// sender's own.
   public static final Comparator<CarriedAccount> IMPORT_ORDER =
-      Comparator.comparingInt(
-          it -> it.isDeleted() ? (it.isGroup() ? 1 : 0) : (it.isGroup() ? 2 : 3));
+      Comparator.comparing((CarriedAccount it) -> it.history().life() == 0)
+          .thenComparing(it -> !it.isDeleted())
+          .thenComparing(it -> it.isGroup() == it.isDeleted())
+          .thenComparing(it -> it.id() == it.keys().getFirst().id());
 
   public CarriedAccount {
     keys = List.copyOf(keys);

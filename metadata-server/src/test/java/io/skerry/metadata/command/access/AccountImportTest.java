@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
@@ -109,7 +108,17 @@ final class AccountImportTest {
                 excluded.contains(user.name()) ? NamespaceRole.NONE : NamespaceRole.WRITER);
       }
       Namespace namespace =
-          MetadataFixture.clusterMapImport(1).namespaces().getFirst().withRoles(roles);
+          new Namespace(
+                  1,
+                  "data",
+                  0,
+                  0,
+                  0777,
+                  1,
+                  new Namespace.Policy(1, 1, 4_096, 4_096),
+                  new byte[40],
+                  1)
+              .withRoles(roles);
       AccountExport export = AccountExport.of(store, namespace, to.name);
       ok(new RecordExport(to.name, export.unrecorded()));
       assertEquals(List.of(), AccountExport.of(store, namespace, to.name).unrecorded());
@@ -243,6 +252,13 @@ final class AccountImportTest {
     AccountIndex index = new AccountIndex(first.store);
     assertTrue(stale.stream().allMatch(it -> index.userSharedWith("b", it).isEmpty()));
     assertSettled();
+
+    long revoked = second.user("alice").revokedAtMillis();
+    first.ok(new DeleteUser(tick(), ADMIN, "alice"));
+    first.ok(new CreateUser(ADMIN, "alice", 1002, List.of()));
+    assertEquals(List.of(), first.sendTo(second));
+    assertEquals(first.user("alice").gid(), second.user("alice").gid());
+    assertTrue(second.user("alice").revokedAtMillis() > revoked);
   }
 
   @Test
