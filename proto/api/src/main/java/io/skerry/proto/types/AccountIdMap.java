@@ -32,8 +32,9 @@ public final class AccountIdMap {
   public static int place(int id, IntPredicate taken) {
     IntPredicate unusable = taken.or(it -> it == 0 || it == PosixId.INVALID);
     int placed = unusable.test(id) ? id ^ SHIFT : id;
-    while (unusable.test(placed)) {
-      placed++;
+    // The neighbors of a shifted ID that is shifted back are likely to be in use.
+    for (int next = id ^ (SHIFT >> 1); unusable.test(placed); next++) {
+      placed = next;
     }
     return placed;
   }

@@ -42,8 +42,8 @@ final class AccountIdMapTest {
 
   @Test
   void neverPlacesAnAccountAtZeroOrTheInvalidId() {
-    assertEquals(1, AccountIdMap.place(SHIFT, id -> id == SHIFT));
-    assertEquals(1, AccountIdMap.place(~SHIFT, id -> id == ~SHIFT));
+    assertEquals(0x6000_0000, AccountIdMap.place(SHIFT, id -> id == SHIFT));
+    assertEquals(0x9fff_ffff, AccountIdMap.place(~SHIFT, id -> id == ~SHIFT));
   }
 
   @Test
