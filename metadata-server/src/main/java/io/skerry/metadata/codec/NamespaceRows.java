@@ -138,7 +138,7 @@ final class NamespaceRows {
         : Optional.of(new Namespace.Tiering(r.getStore(), r.getStoreName(), keepLocal));
   }
 
-  private static RolesRow row(Roles roles) {
+  static RolesRow row(Roles roles) {
     return RolesRow.newBuilder()
         .setDefaultRole(roles.defaultRole().number())
         .addAllUsers(rows(roles.users()))
@@ -155,7 +155,7 @@ final class NamespaceRows {
         .toList();
   }
 
-  private static Roles roles(RolesRow r) {
+  static Roles roles(RolesRow r) {
     return new Roles(
         role(r.getDefaultRole()),
         byId(r.getUsersList()),

@@ -31,9 +31,11 @@ import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CaCertificates;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.AccountKey;
@@ -413,6 +415,34 @@ public final class RootGroupSnapshot {
     return linkedAccount(false, uid)
         .map(it -> Set.copyOf(it.keys().stream().map(AccountKey::home).toList()))
         .orElseGet(() -> Set.of(cluster.orElseThrow().cluster()));
+  }
+
+  /// Returns a caller with the homes of a user, as [Roles#audience] names them.
+  public Caller withHomes(Caller caller, int uid) {
+    return linkedAccount(false, uid)
+        .map(it -> caller.withHomes(it.keys(), cluster.orElseThrow().cluster()))
+        .orElse(caller);
+  }
+
+  /// Returns a user without privileges, to find out which role the user has.
+  public Caller caller(User user) {
+    return withHomes(
+        new Caller(user.name(), user.uid(), user.gid(), user.groups(), false), user.uid());
+  }
+
+  /// Returns the site name of a cluster whose users were imported, or else its ID.
+  public String siteOfHome(String home) {
+    return linkedUsers.values().stream()
+        .filter(it -> it.keys().getFirst().home().equals(home))
+        .map(it -> it.origin().site())
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .orElse(home);
+  }
+
+  /// Returns whether a mirror link has exported or imported any user.
+  public boolean hasLinkedUsers() {
+    return !linkedUsers.isEmpty();
   }
 
   /// Returns when a user was last revoked, by the clock of the cluster that decided it. An imported

@@ -138,7 +138,8 @@ public final class GroupLeaderTasks {
                 principal.startsWith(userPrefix)
                     ? snapshot.user(principal.substring(userPrefix.length()))
                     : Optional.empty(),
-            id -> Optional.ofNullable(namespaces.get(id)));
+            id -> Optional.ofNullable(namespaces.get(id)),
+            caller -> snapshot.withHomes(caller, caller.uid()));
     try (View view = replica.appliedView()) {
       for (long session : query.execute(view)) {
         if (leases.revoke(session)) {

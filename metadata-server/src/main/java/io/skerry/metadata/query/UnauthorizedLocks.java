@@ -20,14 +20,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 
 /// Finds sessions that hold a lock which their user's current role or their scope no longer permits
 /// (P5, ADR 0007).
 ///
 /// @param users looks up a session's principal; empty for administrators and servers
 /// @param namespaces looks up a namespace by ID in the root group
+/// @param withHomes adds the homes of its account to a caller
 public record UnauthorizedLocks(
-    Function<String, Optional<User>> users, IntFunction<Optional<Namespace>> namespaces) {
+    Function<String, Optional<User>> users,
+    IntFunction<Optional<Namespace>> namespaces,
+    UnaryOperator<Caller> withHomes) {
   private static final int PAGE = 1_024;
 
   public Set<Long> execute(StateReader state) {
@@ -57,13 +61,15 @@ public record UnauthorizedLocks(
     // An impersonating user acquires locks under the roles of other users, which are not recorded.
     boolean impersonates = !user.impersonatedUids().isEmpty();
     Caller caller =
-        new Caller(
-                principal.get(),
-                user.uid(),
-                user.gid(),
-                user.groups(),
-                false,
-                Caller.scopeOf(session.orElseThrow().principal()))
+        withHomes
+            .apply(
+                new Caller(
+                    principal.get(),
+                    user.uid(),
+                    user.gid(),
+                    user.groups(),
+                    false,
+                    Caller.scopeOf(session.orElseThrow().principal())))
             .in(namespace.get());
     if (impersonates) {
       return !Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)

@@ -42,7 +42,8 @@ class P5UnauthorizedLocksTest {
     Map<String, User> users = Map.of(BOB.principal(), bob, ALICE.principal(), alice);
     return new UnauthorizedLocks(
             principal -> Optional.ofNullable(users.get(principal)),
-            id -> fixture.store().get(Namespace.key(id)).map(row -> row.withRoles(roles)))
+            id -> fixture.store().get(Namespace.key(id)).map(row -> row.withRoles(roles)),
+            caller -> caller)
         .execute(fixture.store());
   }
 

@@ -38,6 +38,8 @@ final class Rounds implements Closeable {
   private final RecoveryPoints recoveryPoints;
   private final Set<String> divergent = ConcurrentHashMap.newKeySet();
 
+  private boolean merged;
+
   // Guarded by this. The setup is null after a cancellation.
   private @Nullable Setup setup;
   private @Nullable SnapshotReplicator oneWay;
@@ -90,7 +92,13 @@ final class Rounds implements Closeable {
   /// @param retry whether to include the paths that failed earlier
   SyncReport merge(boolean retry) throws IOException {
     TwoWayReplicator replicator = openTwoWay();
-    access.attempt();
+    if (merged) {
+      access.attempt();
+    } else {
+      // No file may reach a side that has not received the other's restrictions.
+      access.exchange();
+      merged = true;
+    }
     Scan scan = retry ? Scan.RETRY : Scan.CHANGES;
     progress.roundStarted();
     SyncReport report = replicator.sync(takeDivergent().isEmpty() ? scan : Scan.FULL);

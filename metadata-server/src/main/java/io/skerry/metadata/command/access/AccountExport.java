@@ -41,7 +41,7 @@ public record AccountExport(
     for (User user : index.users()) {
       List<Integer> own = Stream.concat(Stream.of(user.gid()), user.groups().stream()).toList();
       populated.addAll(own);
-      if (hasAccess(user, namespace)
+      if (hasAccess(Caller.of(state, user), namespace)
           || index
               .get(false, user.uid())
               .filter(it -> it.partners().contains(partner))
@@ -62,8 +62,7 @@ public record AccountExport(
   }
 
   /// Returns whether a user has a role or a share in the namespace.
-  public static boolean hasAccess(User user, Namespace namespace) {
-    Caller caller = new Caller(user.name(), user.uid(), user.gid(), user.groups(), false);
+  public static boolean hasAccess(Caller caller, Namespace namespace) {
     return Permissions.hasRole(caller, namespace, NamespaceRole.READER)
         || namespace.roles().shares().stream().anyMatch(it -> caller.is(it.grantee()));
   }

@@ -11,6 +11,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -39,6 +40,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
+    Namespaces.requireOwnPolicy(state, directory.namespace());
     if (limits.bytes() < 0 || limits.inodes() < 0) {
       throw invalid("A quota must not be negative");
     }

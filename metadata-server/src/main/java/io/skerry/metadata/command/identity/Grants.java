@@ -33,7 +33,7 @@ final class Grants {
   static void requireRemainingOwners(Overlay state, List<User> before) throws RejectedException {
     List<User> users = state.scanAll(User.all());
     for (Namespace namespace : state.scanAll(Namespace.all())) {
-      if (hasOwner(namespace, before) && !hasOwner(namespace, users)) {
+      if (hasOwner(state, namespace, before) && !hasOwner(state, namespace, users)) {
         throw notPermitted(
             "/%s would have no owner; first run: skerry namespace grant %s user:NAME owner"
                 .formatted(namespace.name(), namespace.name()));
@@ -41,10 +41,10 @@ final class Grants {
     }
   }
 
-  private static boolean hasOwner(Namespace namespace, List<User> users) {
+  private static boolean hasOwner(Overlay state, Namespace namespace, List<User> users) {
     return users.stream()
         .filter(it -> !it.isMirror())
-        .map(Caller::of)
+        .map(it -> Caller.of(state, it))
         .anyMatch(it -> Permissions.hasRole(it, namespace, NamespaceRole.OWNER));
   }
 }

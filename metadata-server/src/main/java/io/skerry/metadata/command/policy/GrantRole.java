@@ -46,7 +46,8 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
     Namespace namespace = Namespaces.requireByName(state, name);
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
     Roles changed = updatedRoles(state, namespace);
-    if (changed.users().size() + changed.groups().size() > MAX_GRANTS) {
+    if (role != NamespaceRole.NONE
+        && changed.users().size() + changed.groups().size() > MAX_GRANTS) {
       throw invalid(
           "A namespace is limited to "
               + MAX_GRANTS

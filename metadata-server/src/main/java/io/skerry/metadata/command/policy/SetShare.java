@@ -137,7 +137,7 @@ public record SetShare(
     }
     return state
         .get(User.key(caller.names().user(grantee.id())))
-        .map(it -> Permissions.role(Caller.of(it), row))
+        .map(it -> Permissions.role(Caller.of(state, it), row))
         .orElse(roles.defaultRole());
   }
 

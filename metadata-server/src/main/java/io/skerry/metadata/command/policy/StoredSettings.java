@@ -27,6 +27,7 @@ import static io.skerry.proto.settings.NamespaceSetting.VERSIONS_MAX_AGE;
 import static io.skerry.proto.settings.NamespaceSetting.VOTERS;
 
 import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
 import io.skerry.metadata.model.store.ExternalStore;
@@ -44,6 +45,10 @@ public final class StoredSettings {
   ///
   /// @param group its metadata group, which stores the voters
   public static NamespaceSettings read(Namespace row, MetadataGroup group) {
+    return read(row).with(VOTERS, group.voters());
+  }
+
+  private static NamespaceSettings read(Namespace row) {
     Namespace.Policy policy = row.policy();
     Optional<ErasureRule> erasure = policy.erasureRule();
     return NamespaceSettings.of(REPLICAS, policy.replicas())
@@ -73,8 +78,12 @@ public final class StoredSettings {
         .with(HISTORY_BYTES, row.history().maxBytes())
         .with(HISTORY_ROWS, row.history().maxRows())
         .with(LINKS, row.roles().linksAllowed())
-        .with(LEADER_SITE, Optional.of(row.leaderSite()).filter(it -> !it.isEmpty()))
-        .with(VOTERS, group.voters());
+        .with(LEADER_SITE, Optional.of(row.leaderSite()).filter(it -> !it.isEmpty()));
+  }
+
+  /// Returns what mirror links carry of a namespace.
+  public static MirroredPolicy mirrored(Namespace row) {
+    return new MirroredPolicy(row.uid(), row.gid(), row.roles(), read(row));
   }
 
   /// Returns the row with these settings, except for the voters.
@@ -86,15 +95,20 @@ public final class StoredSettings {
             ? row.withReplicas(settings.get(REPLICAS), settings.get(MIN_REPLICAS))
             : row.withSites(settings.get(SITES), settings.get(MIN_REPLICAS));
     long erasureAge = settings.get(ERASURE_CODING_AFTER).toSeconds();
-    return replicated
+    return writeMirrored(replicated, settings)
         .withMinSites(settings.get(MIN_SITES))
         .withAsyncSites(settings.get(ASYNC_SITES))
         .withCacheSites(settings.get(CACHE_SITES))
         .withErasureRule(settings.get(ERASURE_CODING).map(it -> new ErasureRule(it, erasureAge)))
         .withTiering(
             store.map(it -> new Namespace.Tiering(it.id(), it.name(), settings.get(KEEP_LOCAL))))
-        .withCompression(settings.get(COMPRESSION))
         .withInlineBytes(settings.get(INLINE_THRESHOLD))
+        .withLeaderSite(settings.get(LEADER_SITE).orElse(""));
+  }
+
+  /// Returns the row with those of the settings that mirror links carry.
+  static Namespace writeMirrored(Namespace row, NamespaceSettings settings) {
+    return row.withCompression(settings.get(COMPRESSION))
         .withTrashSeconds(settings.get(TRASH).toSeconds())
         .withQuota(new Namespace.Quota(settings.get(QUOTA_BYTES), settings.get(QUOTA_INODES)))
         .withHistory(
@@ -106,7 +120,6 @@ public final class StoredSettings {
                 settings.get(HISTORY_ROWS)))
         .withVersions(
             new VersionPolicy(settings.get(VERSIONS), settings.get(VERSIONS_MAX_AGE).toSeconds()))
-        .withRoles(row.roles().withLinksAllowed(settings.get(LINKS)))
-        .withLeaderSite(settings.get(LEADER_SITE).orElse(""));
+        .withRoles(row.roles().withLinksAllowed(settings.get(LINKS)));
   }
 }

@@ -18,9 +18,13 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HistoryPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Changes settings of one or more namespaces atomically. Rules that span several settings are
 /// checked against the new values. Outcome: the id of the first namespace.
@@ -28,11 +32,23 @@ import java.util.List;
 /// @param names the namespaces; a change of replicas or sites must name all that share their
 ///   placement groups
 /// @param liveness the metadata servers that are running; used only to validate voters
+/// @param replicas those of `names` that are mirror replicas, whose own schedule changes instead
 public record UpdateNamespace(
-    Caller caller, List<String> names, NamespaceSettings changes, VoterLiveness liveness)
+    Caller caller,
+    List<String> names,
+    NamespaceSettings changes,
+    VoterLiveness liveness,
+    Set<String> replicas)
     implements ClientCommand {
   public UpdateNamespace {
     names = names.stream().distinct().toList();
+    replicas = Set.copyOf(replicas);
+  }
+
+  /// Changes namespaces that are not mirror replicas.
+  public UpdateNamespace(
+      Caller caller, List<String> names, NamespaceSettings changes, VoterLiveness liveness) {
+    this(caller, names, changes, liveness, Set.of());
   }
 
   @Override
@@ -53,9 +69,25 @@ public record UpdateNamespace(
     }
     for (Namespace namespace : new ReplicationChange(state, namespaces, changes).apply()) {
       change.apply(namespace, StoredSettings.read(namespace, MetadataGroups.of(state, namespace)));
+      if (replicas.contains(namespace.name()) && namespace.replicaSchedule().isPresent()) {
+        // The next import lowers the combined schedule if the primary's permits that.
+        Namespace changed =
+            state.require(namespace.key(), ErrorCode.STALE).withHistory(namespace.history());
+        state.put(
+            ImportPolicy.withOwnSchedule(changed, schedule(namespace.replicaSchedule().get())));
+      }
     }
     ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) namespaces.getFirst().id());
+  }
+
+  private HistoryPolicy schedule(HistoryPolicy old) {
+    return new HistoryPolicy(
+        changes.find(NamespaceSetting.SNAPSHOTS_HOURLY).orElse(old.hourly()),
+        changes.find(NamespaceSetting.SNAPSHOTS_DAILY).orElse(old.daily()),
+        changes.find(NamespaceSetting.SNAPSHOTS_WEEKLY).orElse(old.weekly()),
+        0,
+        0);
   }
 }

@@ -31,7 +31,8 @@ public final class AccessHandlers implements BindableService {
 
   public AccessHandlers(HandlerDependencies shared) {
     this.shared = shared;
-    List<AccessSection> sections = List.of(new CredentialSection(shared));
+    List<AccessSection> sections =
+        List.of(new PolicySection(shared), new CredentialSection(shared));
     exporter = new AccessExporter(shared, sections);
     importer = new AccessImporter(shared, sections);
   }

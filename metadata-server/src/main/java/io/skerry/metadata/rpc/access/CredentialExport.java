@@ -85,7 +85,8 @@ final class CredentialExport {
       var holder =
           carried.addHoldersBuilder().setUid(it.user().uid()).addAllRevokedIds(it.revoked());
       provider(it.user()).ifPresent(holder::setProvider);
-      boolean hasAccess = AccountExport.hasAccess(it.user(), source.namespace());
+      boolean hasAccess =
+          AccountExport.hasAccess(source.rows().caller(it.user()), source.namespace());
       int bytes = 0;
       for (Credential credential : it.credentials()) {
         if (hasAccess && bytes < MAX_BYTES_PER_USER) {

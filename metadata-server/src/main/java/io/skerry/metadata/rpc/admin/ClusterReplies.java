@@ -45,6 +45,7 @@ import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Converts root group rows to the protobuf responses of administrative calls.
 final class ClusterReplies {
@@ -227,7 +228,12 @@ final class ClusterReplies {
     roles
         .groups()
         .forEach((gid, role) -> all.add(grant(GrantRole.GROUP + rows.groupName(gid), role)));
-    all.add(grant(GrantRole.EVERYBODY, roles.defaultRole()));
+    for (String home : roles.audience()) {
+      if (!home.equals(Roles.LOCAL) && roles.defaultRole() != NamespaceRole.NONE) {
+        all.add(grant(GrantRole.EVERYBODY + '@' + rows.siteOfHome(home), roles.defaultRole()));
+      }
+    }
+    all.add(grant(GrantRole.EVERYBODY, roles.defaultRoleAt(Set.of(Roles.LOCAL))));
     return all;
   }
 

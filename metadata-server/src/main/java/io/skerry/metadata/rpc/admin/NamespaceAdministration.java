@@ -14,6 +14,7 @@ import io.skerry.metadata.health.NamespaceData;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -22,9 +23,12 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -45,7 +49,11 @@ import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,8 +167,41 @@ final class NamespaceAdministration {
           if (!changes.get(NamespaceSetting.ASYNC_SITES).isEmpty()) {
             request.getNamespacesList().forEach(this::requireNoShards);
           }
-          return new UpdateNamespace(caller, request.getNamespacesList(), changes, liveness);
+          Set<String> replicas = new TreeSet<>();
+          for (String name : request.getNamespacesList()) {
+            Optional<Namespace> replica =
+                resolver.snapshot().namespace(name).filter(this::isReadOnly);
+            replica.ifPresent(_ -> replicas.add(name));
+            if (MirroredPolicy.SETTINGS.stream()
+                .anyMatch(it -> changes.contains(it) && !MirroredPolicy.SCHEDULE.contains(it))) {
+              replica.ifPresent(this::requireOwnPolicy);
+            }
+          }
+          return new UpdateNamespace(
+              caller, request.getNamespacesList(), changes, liveness, replicas);
         });
+  }
+
+  /// Returns whether a mirror link makes a namespace read-only. Other namespaces must not need the
+  /// quorum of their metadata group to be changed.
+  private boolean isReadOnly(Namespace namespace) {
+    Predicate<StateReader> readOnly =
+        view -> view.mirrors(namespace.id()).stream().anyMatch(it -> !it.role().isWritable());
+    return resolver
+        .groups()
+        .group(namespace.group())
+        .filter(it -> it.readApplied(readOnly::test) && calls.read(it, readOnly::test))
+        .isPresent();
+  }
+
+  private void requireOwnPolicy(Namespace namespace) {
+    var _ =
+        calls.read(
+            resolver.replica(namespace.group()),
+            view -> {
+              Namespaces.requireOwnPolicy(view, namespace.id());
+              return true;
+            });
   }
 
   /// The command cannot check this, because the root group does not store chunks.
@@ -194,6 +235,11 @@ final class NamespaceAdministration {
             : resolver.requireAdmin();
     resolver.requireCarried(request.getNamespace());
     NamespaceRole role = role(request.getGrant().getRole());
+    resolver
+        .snapshot()
+        .namespace(request.getNamespace())
+        .filter(it -> Permissions.hasRole(caller, it, NamespaceRole.OWNER) && isReadOnly(it))
+        .ifPresent(this::requireOwnPolicy);
     ClientCommand command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(awaitImport(root, mutations.submit(root, caller, request.getId(), command).id()));

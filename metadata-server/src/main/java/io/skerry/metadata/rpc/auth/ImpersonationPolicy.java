@@ -51,13 +51,16 @@ final class ImpersonationPolicy {
     claim.groups().stream().filter(gid -> !rows.isClusterGid(gid)).forEach(groups::add);
     boolean granted = groups.contains(claim.gid()) || !rows.isClusterGid(claim.gid());
     int gid = granted ? claim.gid() : impersonated.map(User::gid).orElse(NOGROUP_GID);
-    return new Caller(
-        authenticated.principal(),
-        claim.uid(),
-        gid,
-        List.copyOf(groups),
-        false,
-        authenticated.scope());
+    var caller =
+        new Caller(
+            authenticated.principal(),
+            claim.uid(),
+            gid,
+            List.copyOf(groups),
+            false,
+            authenticated.scope());
+    // An ID without an account is at home where the impersonating user is.
+    return rows.withHomes(caller, impersonated.orElse(user).uid());
   }
 
   /// An imported user's ranges and claims have the IDs of its home cluster.

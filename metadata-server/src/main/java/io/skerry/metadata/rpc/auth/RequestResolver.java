@@ -148,11 +148,11 @@ public final class RequestResolver {
             superuser,
             TokenScopeCheck.currentScope());
     if (PeerCertificate.CURRENT.get().isLink()) {
-      return visitor(authenticated);
+      return visitor(snapshot().withHomes(authenticated, user.uid()));
     }
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
-        .orElse(authenticated)
+        .orElseGet(() -> snapshot().withHomes(authenticated, user.uid()))
         .withNames(names);
   }
 
@@ -355,7 +355,8 @@ public final class RequestResolver {
     Location location = new Location(namespace, replica, path);
     // Operators get here only for the usage and mirror links of a namespace, gateways for buckets.
     boolean open =
-        namespace.roles().defaultRole().includes(NamespaceRole.READER)
+        namespace.roles().defaultRoleAt(Caller.SERVICE.homes()).includes(NamespaceRole.READER)
+            && !snapshot().hasLinkedUsers()
             && TokenScopeCheck.currentScope().directory() == 0;
     if (!open && !hasNoFileAccess()) {
       if (shares) {

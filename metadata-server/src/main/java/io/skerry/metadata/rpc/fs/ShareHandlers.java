@@ -24,6 +24,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;
@@ -94,7 +95,12 @@ public final class ShareHandlers implements BindableService {
             RequestMapper.inode(ref.getDirectory()),
             role.orElse(NamespaceRole.NONE));
     SetShare.Directory directory =
-        calls.scan(location.replica(), view -> query.execute(view.forHistory()));
+        calls.scan(
+            location.replica(),
+            view -> {
+              Namespaces.requireOwnPolicy(view.forHistory(), location.namespace().id());
+              return query.execute(view.forHistory());
+            });
     ClientCommand command =
         new SetShare(
             mutations.nowMillis(),

@@ -1,16 +1,20 @@
 package io.skerry.metadata.rules.permission;
 
+import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.model.session.Session;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
 /// layer.
@@ -72,8 +76,13 @@ public record Caller(
   }
 
   /// Returns a user without privileges, to find out which role the user has.
-  public static Caller of(User user) {
-    return new Caller(user.name(), user.uid(), user.gid(), user.groups(), false);
+  ///
+  /// @param root the state of the root group
+  public static Caller of(StateReader root, User user) {
+    Caller caller = new Caller(user.name(), user.uid(), user.gid(), user.groups(), false);
+    return root.get(LinkedAccount.key(false, user.uid()))
+        .map(it -> caller.withHomes(it.keys(), root.clusterIdentity().cluster()))
+        .orElse(caller);
   }
 
   /// Returns the owner string for this caller's sessions and file handles. It includes the scope,
@@ -168,7 +177,13 @@ public record Caller(
     return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed, link, homes);
   }
 
-  public Caller withHomes(Set<String> changed) {
+  /// @param keys the identities of the caller's account
+  /// @param cluster the ID of this cluster
+  public Caller withHomes(List<AccountKey> keys, String cluster) {
+    Set<String> changed =
+        keys.stream()
+            .map(it -> it.home().equals(cluster) ? Roles.LOCAL : it.home())
+            .collect(Collectors.toUnmodifiableSet());
     return new Caller(principal, uid, gid, groups, superuser, scope, grants, names, link, changed);
   }
 

@@ -479,7 +479,8 @@ final class P5DirectoryScopeTest {
     var query =
         new UnauthorizedLocks(
             _ -> Optional.of(new User("alice", ALICE.uid(), ALICE.gid(), List.of())),
-            _ -> Optional.of(namespace()));
+            _ -> Optional.of(namespace()),
+            caller -> caller);
     assertTrue(query.execute(fixture.store()).isEmpty());
 
     files.move("up/in/file", "up/file");
