@@ -304,21 +304,23 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   }
 
   /// Checks the cluster directory or, on first use, creates it and binds the folder to it. Passes
-  /// call this themselves. Does nothing once it has succeeded.
+  /// call this themselves. The binding follows the handovers of a mirrored namespace.
   ///
   /// @throws IOException if the folder is bound to another cluster, or the directory is unusable
   public synchronized void connect() throws IOException {
-    if (connected) {
+    if (connected && !hasMoved()) {
       return;
     }
     FolderBinding current = new FolderBinding(cluster().clusterId(), settings);
     String bound = binding.orElse(current).clusterId();
-    if (!bound.equals(current.clusterId())) {
+    boolean writable = !flags.contains(Flag.READ_ONLY);
+    boolean uploads = writable && settings.direction() != Direction.DOWN;
+    if (!bound.equals(current.clusterId())
+        && !cluster().follow(bound, current.clusterId(), uploads)) {
       throw new IOException(
           "%s is synchronized with another cluster (%s); select it, or use --reset to switch"
               .formatted(folder, bound));
     }
-    boolean writable = !flags.contains(Flag.READ_ONLY);
     boolean firstUse = binding.isEmpty() && !createdFolder;
     if (!cluster().exists()) {
       if (binding.isPresent()) {
@@ -341,6 +343,19 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       warnIfOnlyLocallyPrivate(firstUse);
     }
     connected = true;
+  }
+
+  /// Returns whether a pass has followed a handover that the binding does not reflect yet.
+  private boolean hasMoved() throws OfflineException {
+    Optional<String> last = cluster().lastClusterId();
+    return last.isPresent()
+        && binding.isPresent()
+        && !last.equals(binding.map(FolderBinding::clusterId));
+  }
+
+  private synchronized void reconnect() throws IOException {
+    connected = false;
+    connect();
   }
 
   /// The roots keep their own permissions, because other users may share the cluster directory.
@@ -380,7 +395,11 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     } catch (OfflineException | InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
-      throw binding.isEmpty() || cluster().exists() ? e : vanished();
+      if (binding.isEmpty() || cluster().exists()) {
+        throw e;
+      }
+      reconnect(); // Fails unless a failover has lost the directory.
+      return call.run();
     }
   }
 

@@ -43,16 +43,20 @@ record RemoteRoot(
   }
 
   /// Creates the directory and binds the store to the cluster on first contact; later checks the
-  /// binding.
+  /// binding, which follows handovers.
   void bindCluster(RecordStore store) throws IOException {
     String id = clusterId.call();
     if (store.get(CLUSTER).isEmpty()) {
       create.run();
     }
     String bound = store.getOrCreate(CLUSTER, id);
-    if (!bound.equals(id)) {
+    if (bound.equals(id)) {
+      return;
+    }
+    if (!(endpoint instanceof ClusterEndpoint cluster && cluster.follow(bound, id, true))) {
       throw new IOException(
           "this replica belongs to cluster " + bound + ", but the client is connected to " + id);
     }
+    store.run(() -> store.put(CLUSTER, id));
   }
 }

@@ -83,9 +83,11 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   SyncReport pass(PairCall<SyncReport> operation) throws IOException {
     if (!bound) {
       remote.bindCluster(store);
-      bound = true;
     }
-    return withPair(operation);
+    bound = false; // A pass may fail because a failover has lost the directory.
+    SyncReport report = withPair(operation);
+    bound = true;
+    return report;
   }
 
   @Override

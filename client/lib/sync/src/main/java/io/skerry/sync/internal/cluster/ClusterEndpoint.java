@@ -14,6 +14,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -48,6 +49,7 @@ public final class ClusterEndpoint implements Endpoint {
   private final String root;
   private final boolean exact;
   private final MergeInputs mergeInputs;
+  private final ClusterHandovers handovers;
   private final Observations seen = new Observations();
   private final List<Thread> watchers = new CopyOnWriteArrayList<>();
   private final Parallel calls = new Parallel(CONCURRENT_OPERATIONS);
@@ -83,6 +85,7 @@ public final class ClusterEndpoint implements Endpoint {
     this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
+    this.handovers = new ClusterHandovers(client, root, relative -> tree().resolve(relative));
   }
 
   /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
@@ -117,6 +120,31 @@ public final class ClusterEndpoint implements Endpoint {
         }
       }
     }
+  }
+
+  /// Returns the ID of the cluster in which [#identity] last found the root. Performs no I/O.
+  public Optional<String> lastClusterId() {
+    return Optional.ofNullable(bound).map(tree -> tree.identity().cluster());
+  }
+
+  /// Returns whether handovers have moved the namespace from one cluster to the current one.
+  ///
+  /// @param restoreRoot whether to create the root again, for the user only, if it is newer than
+  ///   the recovery point of a failover
+  public boolean follow(String from, String current, boolean restoreRoot) throws IOException {
+    Optional<Relocatable.Relocation> moved = handovers.relocation(from, Optional.empty(), current);
+    if (restoreRoot
+        && moved.isPresent()
+        && !exists()
+        && handovers.lacksRoot(moved.get().snapshot())) {
+      createRoot(Modes.OWNER);
+    }
+    return moved.isPresent();
+  }
+
+  @Override
+  public Optional<Relocatable> relocatable() {
+    return exact ? Optional.empty() : Optional.of(handovers);
   }
 
   /// Returns whether the root exists.
@@ -211,9 +239,16 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public Optional<String> position(String earlier) throws IOException {
     try (ChangeFeed feed = files.watch(root)) {
-      return earlier.isEmpty() || feed.includes(earlier)
-          ? Optional.of(feed.cursor())
-          : Optional.empty();
+      String prefix = feed.root().cluster() + ';';
+      boolean valid =
+          earlier.isEmpty()
+              ? lastClusterId().stream().allMatch(feed.root().cluster()::equals)
+              : earlier.startsWith(prefix) && feed.includes(earlier.substring(prefix.length()));
+      if (!valid) {
+        return Optional.empty();
+      }
+      handovers.advance(feed.sequence());
+      return Optional.of(prefix + feed.cursor());
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
@@ -230,6 +265,7 @@ public final class ClusterEndpoint implements Endpoint {
       return new Hints(Set.of(""), "");
     }
     try (ChangeFeed feed = files.watch(root)) {
+      handovers.advance(feed.sequence());
       return FeedHints.read(feed, root, cursor);
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);

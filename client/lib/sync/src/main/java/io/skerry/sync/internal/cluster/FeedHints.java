@@ -31,6 +31,11 @@ final class FeedHints {
         + root.inode();
   }
 
+  /// Returns the cluster ID in a result of [#identity].
+  static String cluster(String identity) {
+    return identity.split("/", -1)[0];
+  }
+
   /// Returns the namespace ID in a result of [#identity].
   static String namespace(String identity) {
     return identity.split("/", -1)[2];

@@ -50,6 +50,11 @@ public interface Endpoint extends Closeable {
     return Optional.of("");
   }
 
+  /// Returns empty if the tree cannot move to a mirror.
+  default Optional<Relocatable> relocatable() {
+    return Optional.empty();
+  }
+
   /// Returns whether content is cheap to read and layouts are those of [Chunker].
   boolean isHashing();
 

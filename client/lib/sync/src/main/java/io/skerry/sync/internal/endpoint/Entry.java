@@ -26,6 +26,8 @@ public record Entry(
   /// No entry.
   public static final Entry ABSENT = new Entry(Type.ABSENT, 0, 0, 0, Attributes.NONE, "", null);
 
+  private static final long UNBOUND = Long.MIN_VALUE + 1;
+
   /// The kinds of entries.
   public enum Type {
     FILE,
@@ -147,6 +149,24 @@ public record Entry(
   /// Returns a copy with other attributes.
   public Entry withAttributes(Attributes newAttributes) {
     return new Entry(type, id, stamp, size, newAttributes, detail, digest);
+  }
+
+  /// Returns a copy without the ID and stamp, which mean nothing after a [Relocatable] has moved.
+  public Entry unbound() {
+    return new Entry(type, 0, UNBOUND, size, attributes, detail, digest);
+  }
+
+  /// Returns whether this is a result of [#unbound].
+  public boolean isUnbound() {
+    return id == 0 && stamp == UNBOUND;
+  }
+
+  /// Returns whether a mirror could have made one entry from the other, apart from permissions.
+  public boolean resembles(Entry other) {
+    return type == other.type
+        && size == other.size
+        && detail.equals(other.detail)
+        && attributes.mtime() == other.attributes.mtime();
   }
 
   /// Returns a copy that matches no observation, so that the next scan examines the content.

@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.engine;
 
+import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Outcome;
@@ -113,7 +114,7 @@ final class Journal {
     Step step = change.step();
     state.removeIntent(step.path());
     if (step.kind() == Step.Kind.DELETE) {
-      state.remove(step.path());
+      state.delete(step.path());
       if (!step.source().isAbsent()) {
         tracker.revisit(step.path());
       }
@@ -184,6 +185,26 @@ final class Journal {
     tracker.setUnsettled(unsettled);
   }
 
+  /// Like [#recover], after the remote side has moved. A remote change that is not found there
+  /// counts as never attempted.
+  void recoverAfterRelocation(ContentHasher reader) throws IOException {
+    for (Intent it : state.intents()) {
+      if (it.target() == Side.REMOTE && it.isMove()) {
+        state.removeIntent(it.path());
+      } else if (it.target() == Side.REMOTE) {
+        state.putIntent(new Intent(it.path(), it.target(), it.expected().unbound(), it.source()));
+      }
+    }
+    recover(reader);
+    for (Intent unreadable : state.intents()) {
+      state.update(
+          () -> {
+            state.removeIntent(unreadable.path());
+            state.remove(unreadable.path());
+          });
+    }
+  }
+
   /// Returns the entry that the change may have produced.
   private Entry inspect(Intent intent, ContentHasher reader) throws IOException {
     try {
@@ -227,8 +248,12 @@ final class Journal {
         && found.sameContent(intent.source())
         && !found.attributes().differsInOwner(intent.source().attributes())) {
       complete(new Step(Step.Kind.COPY, intent.target(), item), found, reader);
-    } else if (!found.sameVersion(expected)) {
-      state.remove(path);
+    } else if (!found.sameVersion(expected) && !expected.isUnbound()) {
+      if (found.isAbsent() && intent.source().isAbsent()) {
+        state.delete(path);
+      } else {
+        state.remove(path);
+      }
     }
   }
 

@@ -59,6 +59,9 @@ record PairContext(
     for (RollbackGuard guard : guards) {
       guard.advance();
     }
+    if (!guards.isEmpty()) {
+      remote.relocatable().ifPresent(tree -> state.seenBy(tree.sequence()));
+    }
   }
 
   Endpoint on(Side side) {
@@ -72,6 +75,11 @@ record PairContext(
 
   PairContext withState(SyncState other) {
     return new PairContext(local, remote, other, options, parallel);
+  }
+
+  /// Returns a pair that neither checks nor stores positions.
+  PairContext withoutGuards() {
+    return new PairContext(local, remote, state, options, parallel, openFiles, List.of());
   }
 
   void flush() throws IOException {

@@ -44,6 +44,7 @@ final class Pass {
   private final Holds holds;
   private final DeletionGuard guard;
   private final ExposureGuard exposure;
+  private final Rebinder rebinder;
   private final Set<String> rejectedMoves = new HashSet<>();
 
   /// Why [#makeRoom] could not rename an entry, by the new path.
@@ -94,6 +95,7 @@ final class Pass {
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
+    rebinder = new Rebinder(pair, tracker, reader);
   }
 
   /// @param dirty subtrees to scan on both sides
@@ -123,6 +125,9 @@ final class Pass {
     tracker.expect(0, 0);
     SyncReport report = tracker.report();
     exposure.finish(report.problems());
+    if (mode != Mode.DRY_RUN) {
+      rebinder.finish();
+    }
     return mode == Mode.UNATTENDED
         ? report.withProblems(holds.queueNew(report.problems()))
         : report;
@@ -274,6 +279,7 @@ final class Pass {
     ItemTree tree =
         Scanner.scanBoth(pair, exposure.selection(), tracker, scopes, restrictions::observe);
     restrictions.store();
+    tree = rebinder.rebind(tree, mode != Mode.DRY_RUN, beforeChanges);
     access.startRound(tree);
     return tree;
   }

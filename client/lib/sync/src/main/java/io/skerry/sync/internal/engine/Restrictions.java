@@ -28,6 +28,9 @@ final class Restrictions {
   /// Differs from the ID of every entry, including an absent one.
   private static final long NO_INODE = -1;
 
+  /// Stands for whichever inode has the marked permissions, after the cluster side has moved.
+  private static final long RELOCATED = -2;
+
   private final PairContext pair;
   private final boolean persistent;
   private final Map<String, Mark> marks = new ConcurrentHashMap<>();
@@ -61,6 +64,17 @@ final class Restrictions {
     initial = Set.copyOf(marks.values());
   }
 
+  /// Detaches the marks from their inodes, which a mirror does not preserve.
+  void relocate() throws IOException {
+    marks.forEach(
+        (path, mark) -> {
+          if (mark.id() != NO_INODE) {
+            set(path, new Mark(RELOCATED, mark.directory(), mark.permissions()));
+          }
+        });
+    store();
+  }
+
   void startScan() {
     defaults.clear();
     lost.clear();
@@ -92,8 +106,9 @@ final class Restrictions {
         new Mark(entry.id(), entry.isDirectory(), (mode & Modes.SHARED) + " " + own.encode());
     if (old != null && old.id() != entry.id()) {
       // Another user can also move one of this user's more open files here.
-      if (((mode & Modes.SHARED) == 0 || now.permissions().equals(old.permissions()))
-          && isOwn(path, entry)) {
+      if (old.equals(new Mark(RELOCATED, now.directory(), now.permissions()))
+          || (((mode & Modes.SHARED) == 0 || now.permissions().equals(old.permissions()))
+              && isOwn(path, entry))) {
         set(path, now);
       }
     } else if (!now.equals(old)) { // Neither a new default ACL nor a move lifts a restriction.

@@ -32,6 +32,11 @@ final class RollbackGuard {
     this.state = state;
   }
 
+  /// Drops the position of a side whose history has started anew.
+  static void forget(SyncState state, Side side) throws IOException {
+    state.removeProperty(GROUP, side.name());
+  }
+
   boolean isRolledBack() throws IOException {
     String stored = stored();
     return !stored.isEmpty() && endpoint.position(stored).isEmpty();

@@ -257,11 +257,12 @@ final class StepExecutor {
                         || step.item().isUnrelatedToBase(Side.REMOTE))) {
                   tracker.revisit(step.path());
                 }
-                pair.state()
-                    .put(
-                        step.path(),
-                        step.kind() == Step.Kind.AGREE ? step.item().current() : Entries.ABSENT,
-                        contents.get(i));
+                Entries current = step.item().current();
+                if (step.kind() == Step.Kind.AGREE || current.equals(Entries.ABSENT)) {
+                  pair.state().put(step.path(), current, contents.get(i));
+                } else {
+                  pair.state().remove(step.path());
+                }
               }
             });
   }

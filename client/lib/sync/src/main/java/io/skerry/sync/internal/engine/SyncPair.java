@@ -3,6 +3,7 @@ package io.skerry.sync.internal.engine;
 import io.skerry.sync.Backlog;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.MassDeletion;
+import io.skerry.sync.OfflineException;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.Side;
@@ -12,15 +13,19 @@ import io.skerry.sync.SyncReport;
 import io.skerry.sync.Verification;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Relocatable;
+import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Synchronizes two endpoints. Thread-safe; all calls except [#cancel] and [#watch] wait for a
@@ -102,21 +107,27 @@ public final class SyncPair implements SyncLoop.Target {
     return pair.parallel()
         .cancellable(
             () -> {
-              try (SyncState empty = SyncState.inMemory()) {
-                String roots = roots();
-                checkReplacement(roots);
-                String known = state.properties(GROUP).getOrDefault(ROOTS, "");
-                boolean usable =
-                    (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
-                Pass pass =
-                    new Pass(
-                        usable ? pair : pair.withState(empty),
-                        listener,
-                        Pass.Mode.DRY_RUN,
-                        () -> {});
-                return pass.run(Set.of(""), Set.of());
+              String roots = roots();
+              if (relocation(roots).isEmpty()) {
+                return preview(roots);
+              }
+              try (SyncState copy = state.copy()) {
+                SyncPair trial =
+                    new SyncPair(pair.local(), pair.remote(), copy, pair.options(), listener);
+                trial.follow(roots);
+                return trial.preview(roots);
               }
             });
+  }
+
+  private SyncReport preview(String roots) throws IOException {
+    try (SyncState empty = SyncState.inMemory()) {
+      checkReplacement(roots);
+      String known = state.properties(GROUP).getOrDefault(ROOTS, "");
+      boolean usable = (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
+      return new Pass(usable ? pair : pair.withState(empty), listener, Pass.Mode.DRY_RUN, () -> {})
+          .run(Set.of(""), Set.of());
+    }
   }
 
   /// Reads and hashes all selected files on both sides. Changes nothing.
@@ -209,14 +220,73 @@ public final class SyncPair implements SyncLoop.Target {
                 listener.notice("the sync state is damaged");
                 state.replaceDamaged();
                 return runPass(scan, mode);
+              } catch (IOException e) {
+                if (!hasRelocated(e)) {
+                  throw e;
+                }
+                return runPass(scan, mode);
               }
             });
   }
 
+  /// Returns whether a pass has failed because the remote side has moved in the meantime.
+  private boolean hasRelocated(IOException failure) {
+    try {
+      return !(failure instanceof OfflineException || failure instanceof InterruptedIOException)
+          && pair.remote().relocatable().isPresent()
+          && relocation(roots()).isPresent();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Optional<Relocation> relocation(String roots) throws IOException {
+    String known = state.properties(GROUP).get(ROOTS);
+    Optional<Relocatable> remote = pair.remote().relocatable();
+    return known == null || known.equals(roots) || remote.isEmpty()
+        ? Optional.empty()
+        : remote.get().relocation(remoteRoot(known), remoteRoot(roots));
+  }
+
+  /// Carries the base over if the remote side has moved to a mirror.
+  private void follow(String roots) throws IOException {
+    Relocation relocation = relocation(roots).orElse(null);
+    if (relocation == null) {
+      return;
+    }
+    boolean usable = relocation.sequence() != Relocation.UNKNOWN;
+    if (usable) {
+      state.seenFrom(0);
+      PassTracker tracker = new PassTracker(pair, listener);
+      new Journal(pair.withoutGuards(), tracker)
+          .recoverAfterRelocation(new ContentHasher(pair, tracker));
+    }
+    String known = state.properties(GROUP).getOrDefault(ROOTS, "");
+    String local = known.substring(0, known.lastIndexOf('\n') + 1);
+    state.update(
+        () -> {
+          if (usable) {
+            state.relocate(relocation);
+          } else {
+            ExposureGuard.clearBase(state);
+          }
+          new Restrictions(pair, true).relocate();
+          RollbackGuard.forget(state, Side.REMOTE);
+          state.setProperty(GROUP, UNFINISHED, "");
+          state.setProperty(GROUP, ROOTS, local + remoteRoot(roots));
+        });
+    listener.notice(
+        "the primary is now site "
+            + relocation.site()
+            + (usable ? "" : ", and it is unknown which changes it has received; " + UNION));
+  }
+
   private SyncReport runPass(Scan scan, Pass.Mode mode) throws IOException {
     String roots = roots();
+    follow(roots);
     collectHints(Side.LOCAL);
     collectHints(Side.REMOTE);
+    pair.remote().relocatable().ifPresent(tree -> state.seenFrom(tree.sequence()));
     Map<String, String> stored = adopt(roots);
     String selection = Selection.read(pair).fingerprint();
     if (scan == Scan.FULL

@@ -168,6 +168,22 @@ public final class Database implements Closeable {
     }
   }
 
+  /// Adds the rows of a table to a database with the same schema.
+  public void copy(String table, Database target) throws IOException {
+    RowReader<Object[]> columns =
+        row -> {
+          Object[] values = new Object[row.getMetaData().getColumnCount()];
+          for (int i = 0; i < values.length; i++) {
+            values[i] = row.getObject(i + 1);
+          }
+          return values;
+        };
+    for (Object[] values : query("SELECT * FROM " + table, columns)) {
+      target.execute(
+          "INSERT INTO " + table + " VALUES (?" + ", ?".repeat(values.length - 1) + ")", values);
+    }
+  }
+
   private static IOException translate(String name, SQLException e) {
     String message = name + ": " + e.getMessage();
     boolean corrupt =

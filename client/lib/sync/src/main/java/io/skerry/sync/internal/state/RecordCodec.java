@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.plan.Entries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -78,6 +79,23 @@ final class RecordCodec {
         .put(attributes.extended())
         .put(entry.detail())
         .put(digest == null ? new byte[0] : digest.toBytes());
+  }
+
+  RecordCodec put(boolean value) {
+    reserve(1).put((byte) (value ? 1 : 0));
+    return this;
+  }
+
+  RecordCodec put(Entries entries) {
+    return put(entries.local()).put(entries.remote());
+  }
+
+  boolean flag() {
+    return buffer.get() != 0;
+  }
+
+  Entries entries() {
+    return new Entries(entry(), entry());
   }
 
   long number() {

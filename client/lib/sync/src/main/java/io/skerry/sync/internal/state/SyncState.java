@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Entries;
@@ -31,9 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// The base of a sync pair, with its intents, problems and properties. Thread-safe. Each change is
 /// durable on return, or at the end of the enclosing [#update].
 ///
+/// For a remote side that can fail over, it also records at which position in that side's history
+/// each version was seen, and the versions that have recently left the base.
+///
 /// Losing the state loses no files: the next pass forms the union of both sides.
 public final class SyncState implements Closeable {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE base (parent, name, file, conflict, value, PRIMARY KEY (parent, name))"
@@ -42,16 +47,38 @@ public final class SyncState implements Closeable {
           "CREATE TABLE content (path PRIMARY KEY, local, remote, value)",
           "CREATE INDEX content_local ON content (local) WHERE local IS NOT NULL",
           "CREATE INDEX content_remote ON content (remote) WHERE remote IS NOT NULL",
+          "CREATE TABLE history (id INTEGER PRIMARY KEY, value)",
           "CREATE TABLE record (kind, name, value, PRIMARY KEY (kind, name)) WITHOUT ROWID");
   private static final String BASE = "base";
   private static final String CONTENT = "content";
   private static final String INTENT = "intent";
   private static final String PROBLEM = "problem";
+  private static final String HISTORY = "history";
+  private static final String LOST = "lost";
+
+  /// After a failover, a change whose predecessor has been dropped becomes a conflict, and a
+  /// deletion is undone.
+  private static final int MAX_HISTORY = 50_000;
+
+  private static final long NO_SEQUENCE = -1;
 
   private final Optional<Path> file;
   private final RecordCipher cipher;
   private volatile Database database;
   private volatile boolean wasDamaged;
+  private volatile long seenFrom = NO_SEQUENCE;
+  private volatile long seenBy = Long.MAX_VALUE;
+
+  /// A row of the base. The remote side had its entry at some sequence in the given range.
+  private record Row(String path, Entries entries, long seenFrom, long seenBy) {
+    static Row read(RecordCodec row) {
+      return new Row(row.text(), row.entries(), row.number(), row.number());
+    }
+
+    RecordCodec write() {
+      return RecordCodec.writer().put(path).put(entries).put(seenFrom).put(seenBy);
+    }
+  }
 
   private SyncState(Optional<Path> file, RecordCipher cipher) throws IOException {
     this.file = file;
@@ -76,6 +103,15 @@ public final class SyncState implements Closeable {
   /// Returns an empty state that ends when it is closed.
   public static SyncState inMemory() throws IOException {
     return new SyncState(Optional.empty(), RecordCipher.NONE);
+  }
+
+  /// Returns a copy in memory.
+  public SyncState copy() throws IOException {
+    SyncState copy = new SyncState(Optional.empty(), cipher);
+    for (String table : List.of(BASE, CONTENT, HISTORY, "record")) {
+      database.copy(table, copy.database);
+    }
+    return copy;
   }
 
   /// Returns whether [#open] replaced a damaged file.
@@ -109,6 +145,7 @@ public final class SyncState implements Closeable {
         () -> {
           database.execute("DELETE FROM " + BASE);
           database.execute("DELETE FROM " + CONTENT);
+          database.execute("DELETE FROM " + HISTORY);
           database.execute(
               "DELETE FROM record WHERE kind NOT IN (" + kept + ")", (Object[]) keptGroups);
         });
@@ -116,8 +153,7 @@ public final class SyncState implements Closeable {
 
   /// Returns the base at a path; [Entries#ABSENT] if there is none.
   public Entries base(String path) throws IOException {
-    return selectBase("parent = ? AND name = ?", key(TreePath.parent(path)), nameKey(path))
-        .getOrDefault(path, Entries.ABSENT);
+    return row(path).map(Row::entries).orElse(Entries.ABSENT);
   }
 
   /// Returns the base of a directory's entries, by path.
@@ -144,56 +180,168 @@ public final class SyncState implements Closeable {
   private Map<String, Entries> selectBase(String condition, Object... arguments)
       throws IOException {
     Map<String, Entries> result = new HashMap<>();
-    for (RecordCodec row : select(BASE, "base WHERE " + condition, arguments)) {
-      result.put(row.text(), new Entries(row.entry(), row.entry()));
-    }
+    rows(condition, arguments).forEach(row -> result.put(row.path(), row.entries()));
     return result;
   }
 
-  /// Sets the base at a path. Unless it is a directory, everything below it is removed.
-  public void put(String path, Entries entries, AgreedContent content) throws IOException {
-    update(
-        () -> {
-          if (!entries.local().isDirectory()) {
-            for (String child : children(path).keySet()) {
-              remove(child);
-            }
-          }
-          if (entries.local().isAbsent()) {
-            database.execute(
-                "DELETE FROM base WHERE parent = ? AND name = ?",
-                key(TreePath.parent(path)),
-                nameKey(path));
-          } else {
-            database.execute(
-                "INSERT OR REPLACE INTO base VALUES (?, ?, ?, ?, ?)",
-                key(TreePath.parent(path)),
-                nameKey(path),
-                !entries.local().isDirectory() && !RepositoryLayout.isMetadata(path),
-                ConflictName.original(path).isPresent(),
-                encrypt(
-                    BASE,
-                    RecordCodec.writer().put(path).put(entries.local()).put(entries.remote())));
-          }
-          putContent(path, content);
-        });
+  private List<Row> rows(String condition, Object... arguments) throws IOException {
+    return select(BASE, "base WHERE " + condition, arguments).stream().map(Row::read).toList();
   }
 
-  /// Removes a subtree from the base.
+  private Optional<Row> row(String path) throws IOException {
+    return rows("parent = ? AND name = ?", key(TreePath.parent(path)), nameKey(path)).stream()
+        .filter(row -> row.path().equals(path))
+        .findFirst();
+  }
+
+  private void write(Row row) throws IOException {
+    String path = row.path();
+    database.execute(
+        "INSERT OR REPLACE INTO base VALUES (?, ?, ?, ?, ?)",
+        key(TreePath.parent(path)),
+        nameKey(path),
+        !row.entries().local().isDirectory() && !RepositoryLayout.isMetadata(path),
+        ConflictName.original(path).isPresent(),
+        encrypt(BASE, row.write()));
+  }
+
+  /// Starts keeping the history, and declares that the remote entries that are stored from now on
+  /// were seen at or after a sequence of that side.
+  public void seenFrom(long sequence) {
+    seenFrom = sequence;
+    seenBy = Long.MAX_VALUE;
+  }
+
+  /// Declares that the remote entries that are stored next were seen at or before a sequence.
+  public void seenBy(long sequence) {
+    seenBy = sequence;
+  }
+
+  /// Sets the base at a path to the successor of what it has. Unless that is a directory,
+  /// everything below it is deleted.
+  public void put(String path, Entries entries, AgreedContent content) throws IOException {
+    update(() -> replace(new Row(path, entries, seenFrom, seenBy), content, true));
+  }
+
+  /// Like [#put], but does not imply that the new entries derive from the old ones.
+  public void correct(String path, Entries entries, AgreedContent content) throws IOException {
+    update(() -> replace(new Row(path, entries, seenFrom, seenBy), content, false));
+  }
+
+  /// Removes a subtree from the base, although it may still exist.
   public void remove(String path) throws IOException {
+    correct(path, Entries.ABSENT, AgreedContent.NONE);
+  }
+
+  /// Removes a subtree that both sides have deleted.
+  public void delete(String path) throws IOException {
     put(path, Entries.ABSENT, AgreedContent.NONE);
+  }
+
+  private void replace(Row next, AgreedContent content, boolean succeeds) throws IOException {
+    String path = next.path();
+    Entries entries = next.entries();
+    if (!entries.local().isDirectory()) {
+      for (String child : children(path).keySet()) {
+        replace(new Row(child, Entries.ABSENT, 0, 0), AgreedContent.NONE, succeeds);
+      }
+    }
+    Row old = seenFrom == NO_SEQUENCE ? null : row(path).orElse(null);
+    boolean same = old != null && old.entries().remote().matches(entries.remote());
+    if (old != null && !same && succeeds) {
+      RecordCodec value = old.write().put(seenBy).put(entries.local().isAbsent());
+      database.execute("INSERT INTO history VALUES (NULL, ?)", encrypt(HISTORY, value));
+      database.execute("DELETE FROM history WHERE id <= last_insert_rowid() - " + MAX_HISTORY);
+    }
+    if (entries.local().isAbsent()) {
+      database.execute(
+          "DELETE FROM base WHERE parent = ? AND name = ?",
+          key(TreePath.parent(path)),
+          nameKey(path));
+    } else {
+      write(old != null && same ? new Row(path, entries, old.seenFrom(), old.seenBy()) : next);
+    }
+    putContent(path, content);
   }
 
   /// Moves a subtree of the base to a path that has none.
   public void move(String from, String to) throws IOException {
     update(
         () -> {
-          put(to, base(from), content(from));
+          // A rename does not show that the content is still current.
+          Row old = row(from).orElseGet(() -> new Row(from, Entries.ABSENT, 0, 0));
+          replace(new Row(to, old.entries(), old.seenFrom(), seenBy), content(from), true);
           for (String child : children(from).keySet()) {
             move(child, TreePath.child(to, TreePath.name(child)));
           }
-          remove(from);
+          delete(from);
         });
+  }
+
+  /// Makes all remote entries [unbound][Entry#unbound], and turns the history after the recovery
+  /// point into [#lostChanges].
+  public void relocate(Relocation relocation) throws IOException {
+    update(
+        () -> {
+          for (LostChange earlier : lostChanges().values()) {
+            Entry remote = base(earlier.path()).remote();
+            if (remote.isPresent() && !remote.isUnbound()) {
+              removeLostChange(earlier.path());
+            }
+          }
+          Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
+          for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
+            Row row = Row.read(value);
+            if (value.number() > relocation.sequence()) {
+              boolean old = row.seenBy() <= relocation.sequence();
+              ancestors
+                  .computeIfAbsent(row.path(), path -> new ArrayList<>())
+                  .add(new LostChange.Ancestor(row.entries(), old, value.flag()));
+            }
+          }
+          database.execute("DELETE FROM " + HISTORY);
+          unbind("", relocation, ancestors);
+          for (Map.Entry<String, List<LostChange.Ancestor>> gone : ancestors.entrySet()) {
+            List<LostChange.Ancestor> versions = gone.getValue();
+            put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, versions));
+          }
+        });
+  }
+
+  /// @param ancestors loses the paths that are in the base
+  private void unbind(
+      String directory, Relocation relocation, Map<String, List<LostChange.Ancestor>> ancestors)
+      throws IOException {
+    for (Row row : rows("parent = ?", key(directory))) {
+      Entries entries = row.entries().with(Side.REMOTE, row.entries().remote().unbound());
+      write(new Row(row.path(), entries, 0, 0));
+      List<LostChange.Ancestor> versions = ancestors.remove(row.path());
+      if (row.seenBy() > relocation.sequence()) {
+        boolean after = row.seenFrom() > relocation.sequence();
+        put(
+            new LostChange(
+                row.path(), relocation, entries, after, versions == null ? List.of() : versions));
+      }
+      if (entries.local().isDirectory()) {
+        unbind(row.path(), relocation, ancestors);
+      }
+    }
+  }
+
+  private void put(LostChange change) throws IOException {
+    putRecord(LOST, change.path(), change.write());
+  }
+
+  /// Returns the changes that a failover may have lost and that are not settled yet, by path.
+  public Map<String, LostChange> lostChanges() throws IOException {
+    Map<String, LostChange> changes = new HashMap<>();
+    records(LOST).stream().map(LostChange::read).forEach(it -> changes.put(it.path(), it));
+    return changes;
+  }
+
+  /// Removes one of the [#lostChanges].
+  public void removeLostChange(String path) throws IOException {
+    removeProperty(LOST, path);
   }
 
   private void putContent(String path, AgreedContent content) throws IOException {

@@ -14,6 +14,7 @@ import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -33,7 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// One client's access to a [MemoryTree], with fault injection. Not thread-safe.
-final class MemoryEndpoint implements Endpoint {
+final class MemoryEndpoint implements Endpoint, Relocatable {
   /// Runs before each call, which is named after its method or action, and as `applied` after each
   /// change, where an exception simulates a lost response.
   interface Interceptor {
@@ -56,6 +57,7 @@ final class MemoryEndpoint implements Endpoint {
   private final MemoryTree tree;
   private final Map<List<String>, Staged> staging = new HashMap<>();
   private final Random order = new Random(1);
+  private long sequence;
 
   MemoryEndpoint(MemoryTree tree) {
     this.tree = tree;
@@ -92,12 +94,52 @@ final class MemoryEndpoint implements Endpoint {
       return Optional.of("");
     }
     enter("position", "");
+    sequence = tree.sequence();
     return tree.position(earlier);
+  }
+
+  @Override
+  public Optional<Relocatable> relocatable() {
+    return tree.isDisk ? Optional.empty() : Optional.of(this);
+  }
+
+  @Override
+  public long sequence() {
+    return sequence;
+  }
+
+  @Override
+  public Optional<Relocation> relocation(String earlier, String current) {
+    return Optional.ofNullable(tree.relocations.get(earlier))
+        .filter(it -> !earlier.equals(current));
+  }
+
+  @Override
+  public Optional<Entry> statSnapshot(String snapshot, String path) throws IOException {
+    enter("stat", "");
+    return Optional.ofNullable(tree.snapshots.get(snapshot))
+        .map(nodes -> nodes.getOrDefault(path, Node.ABSENT).entry());
+  }
+
+  @Override
+  public byte[] annotation(String directory) throws IOException {
+    enter("stat", directory);
+    return tree.isDirectory(directory)
+        ? tree.annotations.getOrDefault(tree.entry(directory).id(), new byte[0])
+        : new byte[0];
+  }
+
+  @Override
+  public void setAnnotation(String directory, byte[] value) throws IOException {
+    enter("stat", directory);
+    require(tree.isDirectory(directory), directory);
+    tree.annotations.put(tree.entry(directory).id(), value);
   }
 
   @Override
   public Hints changes(String cursor) throws IOException {
     enter("changes", "");
+    sequence = tree.sequence();
     return tree.changes(cursor);
   }
 

@@ -9,10 +9,12 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// A simulated disk or cluster, as its users see it. Content is a string with one character per
 /// byte. The engine accesses it through a [MemoryEndpoint]. Not thread-safe.
@@ -31,7 +34,11 @@ final class MemoryTree {
     static final Node ABSENT = new Node(Entry.ABSENT, "", Layout.EMPTY);
   }
 
+  /// What a mirror has received.
+  record RecoveryPoint(Map<String, Node> nodes, Map<Long, byte[]> annotations, long sequence) {}
+
   private static final AtomicInteger TREES = new AtomicInteger();
+  private static final AtomicLong TIME = new AtomicLong();
 
   final boolean isDisk;
   boolean ignoresCase;
@@ -42,6 +49,14 @@ final class MemoryTree {
   String user = "";
 
   int umask = 022;
+
+  /// By the identity of a former root.
+  final Map<String, Relocation> relocations = new HashMap<>();
+
+  final Map<String, Map<String, Node>> snapshots = new HashMap<>();
+
+  /// By the inode of a directory, which is 0 for the root.
+  final Map<Long, byte[]> annotations = new HashMap<>();
 
   private TreeMap<String, Node> nodes = new TreeMap<>();
   private final Set<Long> unreadable = new HashSet<>();
@@ -121,9 +136,11 @@ final class MemoryTree {
   /// Writes a file in place, creating it and its parents if necessary.
   void write(String path, String content) {
     makeDirectories(TreePath.parent(path));
+    clock++;
     Attributes attributes =
         entry(path).isFile() ? entry(path).attributes() : created(0666 & ~umask);
-    putFile(path, content, attributes.withMtime(++clock), chunk(content.length()), true);
+    putFile(
+        path, content, attributes.withMtime(TIME.incrementAndGet()), chunk(content.length()), true);
   }
 
   void makeDirectories(String path) {
@@ -255,6 +272,51 @@ final class MemoryTree {
     retainedUpTo = position;
     replaceNodes(backup);
     rolledBackAt = feedStart;
+  }
+
+  long sequence() {
+    return feed.size();
+  }
+
+  RecoveryPoint recoveryPoint() {
+    return new RecoveryPoint(subtree(""), Map.copyOf(annotations), sequence());
+  }
+
+  /// Continues as a mirror that has everything.
+  void switchOver() {
+    failOver(new RecoveryPoint(subtree(""), Map.copyOf(annotations), Relocation.COMPLETE));
+  }
+
+  /// Continues as a mirror, with other inodes, stamps and chunks.
+  void failOver(RecoveryPoint point) {
+    String snapshot = "failover-" + incarnation;
+    relocations.put(identity(), new Relocation("b", incarnation, point.sequence(), snapshot));
+    snapshots.put(snapshot, point.nodes());
+    annotations.clear();
+    annotations.putAll(point.annotations());
+    Map<String, Node> copies = new TreeMap<>();
+    point.nodes().forEach((path, node) -> copies.put(path, mirrored(node)));
+    restore(copies);
+    retainedUpTo = 0;
+    rolledBackAt = feedStart;
+  }
+
+  private Node mirrored(Node node) {
+    Entry old = node.entry();
+    long id = ++clock;
+    if (annotations.containsKey(old.id())) {
+      annotations.put(id, annotations.get(old.id()));
+    }
+    Entry copy =
+        new Entry(
+            old.type(),
+            id,
+            old.isFile() ? id : 0,
+            old.size(),
+            old.attributes(),
+            old.detail(),
+            null);
+    return new Node(copy, node.content(), chunk(node.content().length()));
   }
 
   String identity() {

@@ -36,7 +36,10 @@ final class Simulation implements AutoCloseable {
     CONCURRENT,
     /// One tree is edited per epoch. The engine must not modify that tree, which rules out conflict
     /// copies, revived deletions and reverted edits.
-    SINGLE_WRITER
+    SINGLE_WRITER,
+
+    /// Users edit everywhere, and the cluster fails over to a mirror that lags behind.
+    FAILOVER
   }
 
   private static final int EPOCHS = 3;
@@ -60,6 +63,7 @@ final class Simulation implements AutoCloseable {
 
   private final Random random;
   private final boolean concurrent;
+  private final boolean failover;
   private final boolean sites;
 
   /// The owners of the files in which users have put each line.
@@ -78,6 +82,7 @@ final class Simulation implements AutoCloseable {
   private int events;
 
   private Map<String, Node> backup = Map.of();
+  private MemoryTree.RecoveryPoint recoveryPoint = cluster.recoveryPoint();
   private String writer = "cluster";
   private Map<String, String> expected = Map.of();
   private double faultRate;
@@ -88,7 +93,8 @@ final class Simulation implements AutoCloseable {
   Simulation(long seed, Workload workload, boolean sites) throws IOException {
     this.sites = sites;
     random = new Random(new SplittableRandom(seed).nextLong());
-    concurrent = workload == Workload.CONCURRENT;
+    concurrent = workload != Workload.SINGLE_WRITER;
+    failover = workload == Workload.FAILOVER;
     user = new SimulatedUser(random);
     for (String name : List.of("x", "y", "z")) {
       SimulatedClient client =
@@ -114,6 +120,7 @@ final class Simulation implements AutoCloseable {
         switch (random.nextInt(11)) {
           case 0 -> disturb(pick(clients));
           case 5 -> restrict(pick(clients));
+          case 6, 7 -> editOrMirror();
           case 1, 2, 3, 4 -> pass(pick(clients));
           default -> edit();
         }
@@ -122,6 +129,29 @@ final class Simulation implements AutoCloseable {
       converge();
       checkInvariants();
       user.agreeOn(cluster);
+    }
+  }
+
+  private void editOrMirror() {
+    if (!failover) {
+      edit();
+    } else if (random.nextInt(3) == 0) {
+      failOver();
+    } else if (random.nextInt(3) == 0) {
+      trace.add("recovery point");
+      recoveryPoint = cluster.recoveryPoint();
+    }
+  }
+
+  private void failOver() {
+    releaseWhatOnlyTheClusterHas();
+    trace.add("failover");
+    events++;
+    cluster.failOver(recoveryPoint);
+    recoveryPoint = cluster.recoveryPoint();
+    if (random.nextInt(4) == 0) {
+      trace.add("the snapshot is deleted");
+      cluster.snapshots.clear();
     }
   }
 
@@ -177,7 +207,13 @@ final class Simulation implements AutoCloseable {
         log(client, "loses its state");
         client.replaceState(SyncState.inMemory());
       }
-      case 5 -> restoreCluster();
+      case 5 -> {
+        if (failover) {
+          failOver();
+        } else {
+          restoreCluster();
+        }
+      }
       case 6 -> {
         client.restart(client.options.withDirection(pick(List.of(Direction.values()))));
         log(client, "direction " + client.options.direction());
@@ -206,13 +242,17 @@ final class Simulation implements AutoCloseable {
     refusals.put(remote ? client.remote : client.local, refusal);
   }
 
-  private void restoreCluster() {
+  private void releaseWhatOnlyTheClusterHas() {
     Set<String> onlyInCluster = SimulatedUser.lines(cluster, "");
     for (SimulatedClient client : clients) {
       client.disk.flush();
       onlyInCluster.removeAll(SimulatedUser.lines(client.disk, ""));
     }
     user.release(onlyInCluster);
+  }
+
+  private void restoreCluster() {
+    releaseWhatOnlyTheClusterHas();
     if (random.nextBoolean()) {
       trace.add("cluster restored");
       cluster.restore(backup);
@@ -307,6 +347,7 @@ final class Simulation implements AutoCloseable {
         case 1 -> throw new IOException("injected I/O error");
         case 2 -> offline.add(client);
         case 3 -> pass(pick(clients));
+        case 4 -> editOrMirror();
         default -> edit();
       }
     }

@@ -8,7 +8,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs `-Dhistories=N` [Simulation]s with consecutive seeds, starting at `-Dseed`.
 class SyncSimulationTest {
   @ParameterizedTest
-  @CsvSource({"CONCURRENT,false", "SINGLE_WRITER,false", "CONCURRENT,true", "SINGLE_WRITER,true"})
+  @CsvSource({
+    "CONCURRENT,false",
+    "SINGLE_WRITER,false",
+    "CONCURRENT,true",
+    "SINGLE_WRITER,true",
+    "FAILOVER,false"
+  })
   void clientsConvergeWithoutLosingContent(Simulation.Workload workload, boolean sites)
       throws IOException {
     long first = Long.getLong("seed", new Random().nextLong());
