@@ -299,7 +299,7 @@ public final class ClusterEndpoint implements Endpoint {
     try {
       return problem.isPresent()
           ? Entry.unknown(problem.get())
-          : tree.observe(path, files.stat(tree.resolve(path)));
+          : tree.observe(path, tree.files().stat(tree.resolve(path)));
     } catch (SkerryException e) {
       if (!ClusterErrors.isMissing(e)) {
         throw ClusterErrors.ofEntry(e);
@@ -321,7 +321,9 @@ public final class ClusterEndpoint implements Endpoint {
       String path = tree.resolve(directory);
       List<FileStatus> detailed = new ArrayList<>();
       for (FileStatus status :
-          directory.isEmpty() ? files.list(path).toList() : listOneInode(path)) {
+          directory.isEmpty()
+              ? tree.files().list(path).toList()
+              : listOneInode(tree.files(), path)) {
         if (tooDeep.isPresent()) {
           entries.put(status.name(), tooDeep.get());
         } else if (tree.needsRequests(status)) {
@@ -353,7 +355,8 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   /// Lists a large directory again by its inode, in case it is replaced between two pages.
-  private List<FileStatus> listOneInode(String path) throws SkerryException {
+  private static List<FileStatus> listOneInode(FileSystem files, String path)
+      throws SkerryException {
     List<FileStatus> entries = new ArrayList<>();
     try {
       for (FileStatus status : files.list(path)) {

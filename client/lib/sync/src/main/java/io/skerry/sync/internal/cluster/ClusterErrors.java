@@ -26,6 +26,7 @@ public final class ClusterErrors {
           NOT_LEADER,
           RETRY,
           BUSY,
+          MOVED,
           SUSPENDED ->
           new OfflineException(String.valueOf(e.getMessage()), e);
       default -> e;

@@ -4,6 +4,7 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Handover;
@@ -27,6 +28,7 @@ final class ClusterHandovers implements Relocatable {
   private final String namespace;
   private final Resolver resolver;
   private volatile long sequence;
+  private volatile Optional<NamespaceSite> site = Optional.empty();
 
   /// See [ClusterTree#resolve].
   interface Resolver {
@@ -39,6 +41,21 @@ final class ClusterHandovers implements Relocatable {
     this.root = root;
     this.namespace = (root + "/").split("/", -1)[1];
     this.resolver = resolver;
+  }
+
+  /// Returns the current primary, as far as the client knows. Its calls never reach another one.
+  NamespaceSite site() throws SkerryException {
+    Optional<NamespaceSite> known = site.filter(NamespaceSite::isCurrent);
+    if (known.isEmpty()) {
+      known = Optional.of(NamespaceSite.of(files, root));
+      site = known;
+    }
+    return known.get();
+  }
+
+  @Override
+  public boolean hasMoved() {
+    return site.filter(it -> !it.isCurrent()).isPresent();
   }
 
   void advance(long seen) {
@@ -64,18 +81,25 @@ final class ClusterHandovers implements Relocatable {
     if (from.equals(to)) {
       return Optional.empty(); // A failback keeps the inodes, and saves what the failover had lost.
     }
-    SiteLocations locations;
     try {
-      locations = client.cluster().partners().locateNamespaces();
+      NamespaceSite current = site();
+      String name = current.name();
+      List<Handover> all = current.handovers();
+      if (all.isEmpty()) { // An administrator's client does not follow, but may be pointed here.
+        SiteLocations locations = client.cluster().partners().locateNamespaces();
+        name = locations.site().name();
+        all =
+            locations.namespaces().stream()
+                .filter(it -> it.namespace().equals(namespace))
+                .flatMap(it -> it.handovers().stream())
+                .toList();
+      }
+      return !all.isEmpty() && all.get(all.size() - 1).to().equals(to)
+          ? relocation(name, all, from, incarnation)
+          : Optional.empty();
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
-    List<Handover> all =
-        locations.namespaces().stream()
-            .filter(it -> it.namespace().equals(namespace))
-            .flatMap(it -> it.handovers().stream())
-            .toList();
-    return relocation(locations.site().name(), all, from, incarnation);
   }
 
   /// Returns what has been lost since a cluster was last the primary; empty if it never was.
@@ -154,12 +178,13 @@ final class ClusterHandovers implements Relocatable {
     boolean exists = false;
     try {
       String top = snapshotRoot(snapshot);
-      long inode = files.stat(top).inode();
+      FileSystem pinned = site().files();
+      long inode = pinned.stat(top).inode();
       exists = true;
       // An absolute symbolic link would lead to the current files.
       return Optional.of(
           ClusterTree.entry(
-              files.stat(PinnedPath.beneath(inSnapshot(snapshot, path), top, inode))));
+              pinned.stat(PinnedPath.beneath(inSnapshot(snapshot, path), top, inode))));
     } catch (SkerryException e) {
       if (ClusterErrors.ofRoot(e) instanceof OfflineException offline) {
         throw offline;

@@ -25,6 +25,9 @@ public interface Relocatable {
   /// last seen. It grows with each change. Performs no I/O.
   long sequence();
 
+  /// Returns whether the tree is known to have moved since [Endpoint#identity]. Performs no I/O.
+  boolean hasMoved();
+
   /// Returns empty unless `current` continues `earlier` in another place. Both arguments are
   /// results of [Endpoint#identity].
   Optional<Relocation> relocation(String earlier, String current) throws IOException;

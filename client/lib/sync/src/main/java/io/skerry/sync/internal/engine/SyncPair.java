@@ -232,9 +232,11 @@ public final class SyncPair implements SyncLoop.Target {
   /// Returns whether a pass has failed because the remote side has moved in the meantime.
   private boolean hasRelocated(IOException failure) {
     try {
-      return !(failure instanceof OfflineException || failure instanceof InterruptedIOException)
-          && pair.remote().relocatable().isPresent()
-          && relocation(roots()).isPresent();
+      Relocatable remote = pair.remote().relocatable().orElse(null);
+      return remote != null
+          && !(failure instanceof InterruptedIOException)
+          && (remote.hasMoved()
+              || (!(failure instanceof OfflineException) && relocation(roots()).isPresent()));
     } catch (IOException e) {
       return false;
     }

@@ -104,6 +104,11 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   }
 
   @Override
+  public boolean hasMoved() {
+    return false;
+  }
+
+  @Override
   public long sequence() {
     return sequence;
   }
