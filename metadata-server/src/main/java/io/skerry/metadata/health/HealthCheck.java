@@ -139,7 +139,7 @@ public final class HealthCheck {
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     long missingReplicas = addMissingReplicas(repair, problems);
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
-    SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
+    SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, mirrors));
     List<MovementTracker.Work> work = repair.work();
     return new Report(
         status(writable && !tiering.blocksReads(), problems),

@@ -13,16 +13,26 @@ import java.util.Optional;
 public record SyncJobCounts(long total, long overdue) {
   private static final int PAGE_SIZE = 1_000;
 
-  static SyncJobCounts of(StateReader root, long nowMillis) {
+  /// A job whose namespace has its primary elsewhere is not overdue, because it may report there.
+  static SyncJobCounts of(StateReader root, MirrorHealth mirrors) {
     long total = 0;
     long overdue = 0;
     List<SyncJob> page = root.scan(SyncJob.all(), PAGE_SIZE);
     while (!page.isEmpty()) {
       total += page.size();
-      overdue += page.stream().filter(job -> job.isOverdue(nowMillis)).count();
+      overdue +=
+          page.stream()
+              .filter(job -> job.isOverdue(mirrors.nowMillis()) && !hasMoved(job, mirrors))
+              .count();
       page = root.scan(SyncJob.all().after(page.getLast().key()), PAGE_SIZE);
     }
     return new SyncJobCounts(total, overdue);
+  }
+
+  private static boolean hasMoved(SyncJob job, MirrorHealth mirrors) {
+    String namespace = job.status().path().replaceFirst("^/*([^/]*).*", "$1");
+    return mirrors.links().getOrDefault(namespace, List.of()).stream()
+        .anyMatch(link -> !link.role().isWritable());
   }
 
   /// Names no job, because every user can read the health report.

@@ -3,6 +3,7 @@ package io.skerry.client;
 import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.location.LocationFile;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -77,6 +78,10 @@ public final class IdentityRenewer implements AutoCloseable {
   /// @throws IOException if the file cannot be read or replaced
   public static boolean renewIfDue(ClientConfig config) throws IOException {
     if (config.login().isPresent() || config.identityFiles().isEmpty()) {
+      return false;
+    }
+    // A mirror partner accepts the device without a current certificate.
+    if (config.locationFile().filter(it -> new LocationFile(it).read().homeSilent()).isPresent()) {
       return false;
     }
     IdentityFiles files = config.identityFiles().get();

@@ -5,6 +5,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ErrorCode;
@@ -180,13 +181,20 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   private ClusterTree locate() throws SkerryException {
-    try (ChangeFeed feed = files.watch(root)) {
-      ClusterTree found =
-          new ClusterTree(files, root, feed.root(), feed.user(), exact, accounts, seen);
-      if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
-        throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
+    while (true) {
+      NamespaceSite site = handovers.site();
+      try (ChangeFeed feed = site.files().watch(root)) {
+        var found =
+            new ClusterTree(site.files(), root, feed.root(), feed.user(), exact, accounts, seen);
+        if (!found.equals(bound) && !site.files().stat(found.confine(root)).isDirectory()) {
+          throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
+        }
+        return found;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.MOVED || site.isCurrent()) {
+          throw e;
+        }
       }
-      return found;
     }
   }
 

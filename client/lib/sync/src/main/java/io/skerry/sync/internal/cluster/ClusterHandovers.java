@@ -196,7 +196,7 @@ final class ClusterHandovers implements Relocatable {
   @Override
   public byte[] annotation(String directory) throws IOException {
     try {
-      return files.attributes().get(resolver.resolve(directory), ANNOTATION);
+      return site().files().attributes().get(resolver.resolve(directory), ANNOTATION);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NO_DATA && !ClusterErrors.isMissing(e)) {
         throw ClusterErrors.ofEntry(e);
@@ -208,7 +208,8 @@ final class ClusterHandovers implements Relocatable {
   @Override
   public void setAnnotation(String directory, byte[] value) throws IOException {
     try {
-      files
+      site()
+          .files()
           .attributes()
           .set(resolver.resolve(directory), ANNOTATION, value, FileAttributes.SetMode.ANY);
     } catch (SkerryException e) {
