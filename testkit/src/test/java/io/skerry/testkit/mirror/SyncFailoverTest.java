@@ -88,6 +88,13 @@ class SyncFailoverTest {
     return new Device(cli, path);
   }
 
+  private Path mirror(String namespace) throws IOException {
+    Path link = sites.mirror(namespace);
+    CliRun.of(sites.a().cluster(), temp.resolve("admin"), List.of("admin"))
+        .succeed("namespace", "grant", namespace, "everybody", "writer");
+    return link;
+  }
+
   private static long transferred(JsonNode report) {
     return report.get("bytesUploaded").asLong() + report.get("bytesDownloaded").asLong();
   }
@@ -113,7 +120,7 @@ class SyncFailoverTest {
   @Test
   @Order(1)
   void foldersFollowAFailoverAndAFailback() throws Exception {
-    Path link = sites.mirror("team");
+    Path link = mirror("team");
     Device alice = share(join("alice", "alice", "/team/shared"));
     Device bob = join("bob", "bob", "/team/shared");
     Device away = join("away", "bob", "/team/shared");
@@ -174,7 +181,7 @@ class SyncFailoverTest {
   @Test
   @Order(2)
   void jobsReplicasAndAbsentDevicesReachARebuiltSite() throws Exception {
-    Path link = sites.mirror("work");
+    Path link = mirror("work");
     Device job = join("job", "alice", "/work/job");
     Device away = join("away", "bob", "/work/away");
     Device late = join("late", "bob", "/work/late");
