@@ -1,17 +1,24 @@
 package io.skerry.testkit.mirror;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
+import io.skerry.client.SnapshotDiff;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.namespace.DivergenceRescue;
+import io.skerry.sync.namespace.MirrorSide;
+import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,50 +28,161 @@ class DivergenceRescueTest extends TwoNamespaces {
     return DivergenceRescue.run(first, common, "last", second, "old");
   }
 
-  @Test
-  void savesNewDataAndListsOtherChanges() throws IOException {
-    for (String name : List.of("edited", "equal", "deleted", "renamed", "chmod", "both")) {
-      put(a + name, name, "alice", 0640);
-      put(b + name, name, "alice", 0640);
+  private void putBoth(String... names) throws IOException {
+    for (String root : List.of(a, b)) {
+      for (String name : names) {
+        if (name.endsWith("/")) {
+          mkdir(root + name.substring(0, name.length() - 1), "alice", 0750);
+        } else {
+          put(root + name, name, "alice", 0640);
+        }
+      }
     }
     files.snapshots().create(first.namespace(), "common");
-    edit(a + "edited", "new");
-    files.attributes().setAcl(a + "edited", BOB_READS);
-    edit(a + "equal", "new");
-    edit(b + "equal", "new");
-    files.delete(a + "deleted");
-    files.rename(a + "renamed", a + "renamed2", false);
-    files.setMode(a + "chmod", 0600);
-    edit(a + "both", "new");
-    files.rename(a + "both", a + "both2", false);
-    create(NewEntry.symbolicLink(a + "link", "x", owned("bob", 0)));
-    put(a + "sparse", "x", "bob", 0600);
-    files.truncate(a + "sparse", 1L << 40);
-    files.snapshots().create(first.namespace(), "last");
+    files.snapshots().create(second.namespace(), "common");
+  }
 
+  /// Merges twice, as after a crash, and returns the result.
+  private DivergenceRescue.Result merge() throws IOException {
+    files.snapshots().create(first.namespace(), "last");
     DivergenceRescue.Result result = rescue("common");
-    assertEquals(Set.of("edited", "both2", "renamed2", "link", "sparse"), result.copies().keySet());
-    assertEquals(
-        List.of("both2", "chmod", "deleted", "renamed2"),
-        result.unapplied().stream().map(it -> TreePath.name(it.path())).toList());
-    String copy = b + result.copies().get("edited");
-    assertEquals("alice 640 new", show(copy));
-    assertEquals(BOB_READS, files.attributes().acl(copy).access());
-    assertEquals("alice 640 edited", show(b + "edited"));
+    Map<String, String> merged = tree("");
     assertEquals(result, rescue("common"));
-    put(copy, "new", "bob", 0666);
-    assertEquals("alice 640 new", show(b + rescue("common").copies().get("edited")));
+    assertEquals(merged, tree(""));
+    return result;
+  }
+
+  /// Returns the contents at the new primary, without conflict copies.
+  private Map<String, String> tree(String directory) throws IOException {
+    Map<String, String> tree = new TreeMap<>();
+    for (FileStatus entry : files.list(b + directory)) {
+      String path = directory + entry.name();
+      if (entry.isDirectory()) {
+        tree.put(path + '/', "");
+        tree.putAll(tree(path + '/'));
+      } else if (!path.contains(".conflict-")) {
+        tree.put(
+            path,
+            entry.linkTarget().orElse("")
+                + (entry.isRegular() ? new String(Contents.read(files, b + path), UTF_8) : ""));
+      }
+    }
+    return tree;
   }
 
   @Test
-  void savesAnAtomicReplacementThatSpansTheRecoveryPoint() throws IOException {
-    put(a + "report", "old", "alice", 0640);
-    put(b + "report", "old", "alice", 0640);
-    put(a + "report.tmp", "new", "alice", 0640);
-    files.snapshots().create(first.namespace(), "common");
+  void changesOfOnlyTheOldPrimaryKeepTheirNames() throws IOException {
+    putBoth(
+        "edited",
+        "deleted",
+        "renamed",
+        "chmod",
+        "report",
+        "report.tmp",
+        "gone/",
+        "gone/f",
+        "type",
+        "again/",
+        "again/f");
+    edit(a + "edited", "new");
+    files.attributes().setAcl(a + "edited", BOB_READS);
+    files.delete(a + "deleted");
+    files.rename(a + "renamed", a + "renamed2", false);
+    files.setMode(a + "chmod", 0600);
     files.rename(a + "report.tmp", a + "report", true);
-    files.snapshots().create(first.namespace(), "last");
-    assertEquals("alice 640 new", show(b + rescue("common").copies().get("report")));
+    files.deleteTree(a + "gone");
+    files.delete(a + "type");
+    mkdir(a + "type", "bob", 0700);
+    files.deleteTree(a + "again");
+    mkdir(a + "again", "alice", 0750);
+    put(a + "again/f", "again/f", "alice", 0640);
+    create(NewEntry.symbolicLink(a + "link", "x", owned("bob", 0)));
+
+    assertEquals(new DivergenceRescue.Result(Map.of(), List.of()), merge());
+    assertEquals(
+        "{again/=, again/f=again/f, chmod=chmod, edited=new, link=x, renamed2=renamed, report=report.tmp, type/=}",
+        tree("").toString());
+    assertEquals(BOB_READS, files.attributes().acl(b + "edited").access());
+    assertEquals("alice 600 chmod", show(b + "chmod"));
+  }
+
+  @Test
+  void onlyChangesOfBothSidesConflict() throws IOException {
+    putBoth("both", "equal", "kept", "removed", "private", "dir/", "dir/f");
+    for (String name : List.of("both", "equal", "removed", "private")) {
+      edit(a + name, "from a");
+    }
+    files.delete(a + "kept");
+    files.deleteTree(a + "dir");
+    put(a + "sparse", "x", "bob", 0600);
+    files.truncate(a + "sparse", 1L << 40);
+    put(b + "sparse", "from b", "bob", 0600);
+    edit(b + "both", "from b");
+    put(b + "equal", "from a", "bob", 0640);
+    edit(b + "kept", "from b");
+    files.delete(b + "removed");
+    files.setMode(b + "private", 0600);
+    put(b + "dir/new", "from b", "bob", 0640);
+
+    DivergenceRescue.Result result = merge();
+    assertEquals(Set.of("both", "removed", "sparse"), result.copies().keySet());
+    assertEquals(
+        List.of("dir", "kept"),
+        result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
+    assertEquals(
+        "{both=from b, dir/=, dir/new=from b, equal=from a, kept=from b, private=from a, sparse=from b}",
+        tree("").toString());
+    assertEquals("alice 600 from a", show(b + "private"));
+    String copy = b + result.copies().get("both");
+    assertEquals("alice 640 from a", show(copy));
+    put(copy, "from a", "bob", 0666);
+    assertEquals("alice 640 from a", show(b + rescue("common").copies().get("both")));
+  }
+
+  @Test
+  void editsFollowTheOtherSidesDirectoryRenames() throws IOException {
+    putBoth("log/", "log/f", "log/g", "x/", "x/f", "secret/", "secret/sub/", "secret/sub/f");
+    files.rename(a + "log", a + "log.1", false);
+    edit(a + "log.1/g", "from a");
+    mkdir(a + "log", "alice", 0750);
+    put(a + "log/f", "rotated", "alice", 0640);
+    edit(a + "x/f", "from a");
+    files.rename(a + "secret/sub", a + "public", false);
+    edit(b + "log/f", "from b");
+    files.rename(b + "x", b + "y", false);
+    edit(b + "secret/sub/f", "from b");
+
+    DivergenceRescue.Result result = merge();
+    assertEquals(Map.of(), result.copies());
+    assertEquals(
+        List.of("public"), result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
+    assertEquals(
+        "{log.1/=, log.1/f=from b, log.1/g=from a, log/=, log/f=rotated, secret/=, secret/sub/=, secret/sub/f=from b, y/=, y/f=from a}",
+        tree("").toString());
+  }
+
+  @Test
+  void editsThatWereUploadedToBothSidesAreNoConflicts() throws IOException {
+    for (MirrorSide side : List.of(first, second)) {
+      admin
+          .cluster()
+          .updateNamespace(side.namespace(), NamespaceSettings.of(NamespaceSetting.VERSIONS, 9));
+    }
+    putBoth("later-at-a", "later-at-b", "reverted");
+    for (String root : List.of(a, b)) {
+      put(root + "later-at-a", "lost", "alice", 0640);
+      put(root + "later-at-b", "lost", "alice", 0640);
+      put(root + "deleted-at-b", "lost", "alice", 0640);
+    }
+    put(a + "later-at-a", "from a", "alice", 0640);
+    put(b + "later-at-b", "from b", "alice", 0640);
+    files.delete(b + "deleted-at-b");
+    // Content from before the snapshot is no evidence of an upload to both.
+    put(a + "reverted", "reverted", "alice", 0640);
+    put(b + "reverted", "from b", "alice", 0640);
+
+    assertEquals(Set.of("reverted"), merge().copies().keySet());
+    assertEquals("{later-at-a=from a, later-at-b=from b, reverted=from b}", tree("").toString());
   }
 
   @Test

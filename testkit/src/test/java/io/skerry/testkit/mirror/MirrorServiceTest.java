@@ -142,8 +142,7 @@ class MirrorServiceTest extends TwoNamespaces {
     assertEquals(Role.FROZEN, row(first).role());
     String result = at(second).failback().message();
 
-    assertTrue(
-        result.contains("conflict copies: 4") && result.contains("deleted " + a + "file"), result);
+    assertTrue(result.contains("conflict copies: 0") && result.contains("deleted file"), result);
     assertTrue(at(second).failback().complete());
     assertRoles(Role.PRIMARY, Role.REPLICA);
     assertEquals("alice 644 after the failover", show(a + "file"));

@@ -102,10 +102,19 @@ final class RoleChanges {
                 own -> common.isPresent() && !own.sourceTime().isAfter(common.get().sourceTime()))
             .map(MirrorRecoveryPoint::snapshot)
             .orElse("");
+    String before = "before-merge-" + old.row().id() + '-' + old.row().epoch();
+    boolean merges = !base.isEmpty() && old.differsFrom(old.row().recoveryPoint().orElseThrow());
+    if (merges) {
+      primary.preserve(before);
+    }
+    String site = link.rows().site(side);
     DivergenceRescue.Result result =
-        DivergenceRescue.run(old.tree(), base, last, primary.tree(), "failback");
-    return "\nthe old primary's files remain in its snapshot "
-        + last
+        DivergenceRescue.run(old.tree(), base, last, primary.tree(), site);
+    return "\nthe files of %s remain in its snapshot %s".formatted(site, last)
+        + (merges
+            ? "\nits changes were merged; the snapshot %s at %s has the earlier state"
+                .formatted(before, link.rows().site(side.other()))
+            : "")
         + section("conflict copies", result.copies().values().stream().toList())
         + section(
             "changes that were not applied",

@@ -17,7 +17,6 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
 import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
@@ -34,13 +33,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
-/// Saves what only a former primary wrote as conflict copies at the new primary, before a failback
-/// overwrites it. It only adds entries.
+/// Brings what only a former primary wrote to the new primary, before a failback overwrites it.
+/// [DivergenceMerge] applies the changes that do not conflict. Other files become conflict copies,
+/// as do all if the sides have no common snapshot.
 ///
 /// A copy keeps its owner, permissions and extended attributes, and missing directories are created
 /// with theirs. If a directory has become something else, or admits more users than it did, its
-/// copies go into a conflict copy of the directory.
+/// files go into a conflict copy of the directory.
 public final class DivergenceRescue {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int MAX_NAMES = 100;
@@ -59,6 +60,12 @@ public final class DivergenceRescue {
   /// The destination of each old directory. Guarded by this.
   private final Map<String, String> directories = new HashMap<>(Map.of("", ""));
 
+  /// The values of `directories`. Guarded by this.
+  private final Set<String> destinations = new HashSet<>();
+
+  /// Finds an old directory at the new primary, if it is known to be there. Guarded by this.
+  private Function<String, Optional<String>> counterpart = path -> Optional.empty();
+
   /// Whether the new root admits more users than the old one did.
   private volatile boolean widerRoot;
 
@@ -66,8 +73,8 @@ public final class DivergenceRescue {
   ///
   /// @param copies the conflict copy of each saved path, including those of earlier attempts;
   ///   sorted, and relative to the namespace
-  /// @param unapplied deletions, renames, attribute changes, and new special files and directories
-  ///   without a saved file
+  /// @param unapplied the deletions, renames, attribute changes and special files that were left
+  ///   out
   public record Result(Map<String, String> copies, List<SnapshotDiff.Change> unapplied) {}
 
   private DivergenceRescue(TreeView old, TreeView primary, ClusterEndpoint target, String label) {
@@ -77,9 +84,7 @@ public final class DivergenceRescue {
     this.label = label;
   }
 
-  /// Saves each file and symbolic link that was created, written or renamed between two snapshots,
-  /// unless the new primary has the same content and owner at its path. Idempotent. An interrupt
-  /// cancels it.
+  /// Brings over the changes between two snapshots. Idempotent. An interrupt cancels it.
   ///
   /// @param common the last snapshot of `old` that the new primary received; empty if there is
   ///   none, in which case all files are examined
@@ -98,47 +103,58 @@ public final class DivergenceRescue {
       var rescue =
           new DivergenceRescue(
               TreeView.of(old, Optional.of(last)), TreeView.live(primary), target, label);
-      TreeWalks.run(rescue.tasks, () -> rescue.saveChanges(common, last));
+      TreeWalks.run(
+          rescue.tasks,
+          () ->
+              rescue.saveChanges(
+                  common, last, MergeBase.find(old, common), MergeBase.find(primary, common)));
       return rescue.result();
     }
   }
 
-  private void saveChanges(String common, String last) throws IOException {
+  private void saveChanges(
+      String common, String last, Optional<MergeBase> oldBase, Optional<MergeBase> base)
+      throws IOException {
     widerRoot = admitsMore(primary.attributes(primary.stat("")), old.attributes(old.stat("")));
-    if (common.isEmpty()) {
+    if (oldBase.isEmpty()) {
       saveTree("", old.stat(""));
       return;
     }
-    SnapshotDiff diff = old.files().snapshots().diff(old.namespace(), common, Optional.of(last));
-    Set<String> saved = new HashSet<>();
-    while (diff.hasNext()) {
-      SnapshotDiff.Change change = diff.next();
-      boolean written = change.kind() == SnapshotDiff.Kind.CREATED || change.dataChanged();
-      // An atomic save can write its temporary file before the snapshot and rename it afterward.
-      if (hasData(change.type())
-          && (written || change.kind() == SnapshotDiff.Kind.RENAMED)
-          && saved.add(change.path())) {
-        tasks.fork(() -> save(old.relative(change.path())));
-      }
-      if (!hasData(change.type()) || !written) {
-        tasks.fork(() -> list(change, old.at(common)));
-      }
+    TreeChanges changes = TreeChanges.read(old, common, Optional.of(last));
+    if (base.isPresent()) {
+      new DivergenceMerge(this, changes, oldBase.get(), base.get()).run(common);
+      return;
     }
-    if (diff.isIncomplete()) {
-      throw new IOException(old.namespace() + ": not permitted to list all changes");
+    Set<String> saved = new HashSet<>();
+    for (SnapshotDiff.Change change : changes.list()) {
+      if (needsSaving(change)) {
+        if (saved.add(change.path())) {
+          tasks.fork(() -> save(change.path()));
+        }
+      } else if (change.type() != FileType.DIRECTORY
+          || change.kind() != SnapshotDiff.Kind.MODIFIED) {
+        notApplied(change);
+      }
     }
   }
 
-  /// Omits a directory of which only the times changed, as they do with each new entry.
-  private void list(SnapshotDiff.Change change, TreeView before) throws SkerryException {
-    String path = old.relative(change.path());
-    if (change.type() == FileType.DIRECTORY && change.kind() == SnapshotDiff.Kind.MODIFIED) {
-      Optional<FileStatus> earlier = before.find(path);
-      if (earlier.isPresent()
-          && before.attributes(earlier.get()).equals(old.attributes(old.stat(path)))) {
-        return;
-      }
-    }
+  /// An atomic save can write its temporary file before the snapshot and rename it afterward.
+  static boolean needsSaving(SnapshotDiff.Change change) {
+    return hasData(change.type())
+        && (change.dataChanged()
+            || change.kind() == SnapshotDiff.Kind.CREATED
+            || change.kind() == SnapshotDiff.Kind.RENAMED);
+  }
+
+  TreeView old() {
+    return old;
+  }
+
+  ClusterEndpoint target() {
+    return target;
+  }
+
+  void notApplied(SnapshotDiff.Change change) {
     unapplied.add(change);
   }
 
@@ -156,28 +172,44 @@ public final class DivergenceRescue {
     }
   }
 
-  private synchronized Result result() throws IOException {
+  void requireNoFailures() throws IOException {
     if (!failures.isEmpty()) {
       String path = Collections.min(failures.keySet());
       throw new IOException(
           "cannot save %d of the files that only the former primary has; %s: %s"
               .formatted(failures.size(), path, failures.get(path)));
     }
+  }
+
+  private synchronized Result result() throws IOException {
+    requireNoFailures();
     unapplied.removeIf(
         change ->
-            change.kind() == SnapshotDiff.Kind.CREATED
-                && directories.containsKey(old.relative(change.path())));
+            change.kind() == SnapshotDiff.Kind.CREATED && directories.containsKey(change.path()));
     unapplied.sort(
         Comparator.comparing(SnapshotDiff.Change::path).thenComparing(SnapshotDiff.Change::kind));
     return new Result(new TreeMap<>(copies), unapplied);
   }
 
   private void save(String path) throws IOException {
+    attempt(
+        path,
+        () -> {
+          FileStatus file = old.stat(path);
+          if (!isSame(file, primary.find(path))) {
+            saveCopy(path, file);
+          }
+        });
+  }
+
+  void saveCopy(String path, FileStatus file) throws IOException {
+    copies.put(path, copy(path, file));
+  }
+
+  /// Records the failure of one path, so that the others are still saved.
+  void attempt(String path, ForkGroup.Task task) throws IOException {
     try {
-      FileStatus file = old.stat(path);
-      if (!isSame(file, primary.find(path))) {
-        copies.put(path, copy(path, file));
-      }
+      task.run();
     } catch (OfflineException | InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
@@ -186,30 +218,24 @@ public final class DivergenceRescue {
   }
 
   private boolean isSame(FileStatus file, Optional<FileStatus> found) throws IOException {
-    FileStatus other = found.orElse(null);
-    if (other == null
-        || other.type() != file.type()
-        || other.size() != file.size()
-        || !primary.accounts().owner(other).equals(old.accounts().owner(file))) {
-      return false;
-    }
-    if (file.isSymbolicLink()) {
-      return file.linkTarget().equals(other.linkTarget());
-    }
-    try (FileReader one = old.open(file);
-        FileReader two = primary.open(other)) {
-      return new ContentComparison(one, two).sameBytes(new BandwidthLimiter(0));
-    }
+    return found.isPresent()
+        && found.get().owner().equals(file.owner())
+        && old.hasSameData(file, primary, found.get());
+  }
+
+  /// Returns where an old entry belongs at the new primary, and creates its directory if necessary.
+  String place(String path) throws IOException {
+    return TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
   }
 
   /// Returns the path of the copy.
   private String copy(String path, FileStatus file) throws IOException {
-    String beside = TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
+    String beside = place(path);
     for (int attempt = 0; ; attempt++) {
       String copy = conflictName(beside, path + file.versionId(), attempt);
       Optional<FileStatus> found = primary.find(copy);
       if (found.isEmpty()) {
-        write(copy, file);
+        write(copy, Entry.ABSENT, file, attributes(file));
         return copy;
       }
       if (isSame(file, found)) {
@@ -225,16 +251,16 @@ public final class DivergenceRescue {
     return ConflictName.of(path, label, Digest.of((unique + "/" + attempt).getBytes(UTF_8)));
   }
 
-  private void write(String copy, FileStatus file) throws IOException {
-    Attributes attributes = attributes(file);
+  void write(String copy, Entry expected, FileStatus file, Attributes attributes)
+      throws IOException {
     if (file.isSymbolicLink()) {
-      create(copy, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
+      create(copy, expected, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
       return;
     }
     String tag = file.versionId() + "@" + file.ctime();
     byte[] buffer = new byte[(int) Math.min(file.size(), BUFFER_BYTES)];
     try (FileReader reader = old.open(file);
-        Sink sink = target.create(copy, Entry.ABSENT, attributes, tag)) {
+        Sink sink = target.create(copy, expected, attributes, tag)) {
       while (sink.position() < file.size()) {
         long data = reader.nextData(sink.position());
         sink.skip(data - sink.position());
@@ -249,26 +275,44 @@ public final class DivergenceRescue {
   }
 
   /// The root cannot have a conflict copy, so what it protected becomes private to its owner.
-  private Attributes attributes(FileStatus status) throws SkerryException {
+  Attributes attributes(FileStatus status) throws SkerryException {
     Attributes attributes = old.attributes(status);
     return widerRoot && status.isRegular()
         ? attributes.withMode(attributes.mode() & OWNER)
         : attributes;
   }
 
-  /// Returns the directory for the copies from an old one, creating it if necessary.
-  private synchronized String directory(String path) throws IOException {
+  /// Forgets where the old directories belong, because some have been renamed.
+  synchronized void followRenames(Function<String, Optional<String>> renamed) {
+    counterpart = renamed;
+    directories.keySet().removeIf(path -> !path.isEmpty());
+    destinations.clear();
+  }
+
+  synchronized boolean isDestination(String path) {
+    return destinations.contains(path);
+  }
+
+  /// Returns the directory for the entries of an old one, creating it if necessary.
+  synchronized String directory(String path) throws IOException {
     String known = directories.get(path);
     if (known != null) {
       return known;
     }
-    String original = TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
+    String place = place(path);
+    // Under another parent, it might admit other users.
+    String original =
+        counterpart
+            .apply(path)
+            .filter(it -> TreePath.parent(it).equals(TreePath.parent(place)))
+            .orElse(place);
     Attributes wanted = attributes(old.stat(path));
     String candidate = original;
     for (int attempt = 0; !provide(candidate, wanted); attempt++) {
       candidate = conflictName(original, path, attempt);
     }
     directories.put(path, candidate);
+    destinations.add(candidate);
     return candidate;
   }
 
@@ -276,7 +320,7 @@ public final class DivergenceRescue {
   private boolean provide(String path, Attributes wanted) throws IOException {
     Entry found = target.stat(path);
     if (found.isAbsent()) {
-      create(path, new Operation.MakeDirectory(wanted));
+      create(path, Entry.ABSENT, new Operation.MakeDirectory(wanted));
       return true;
     }
     return found.isDirectory()
@@ -290,8 +334,8 @@ public final class DivergenceRescue {
         && !AttributeMerge.includes(then, now);
   }
 
-  private void create(String path, Operation.Action action) throws IOException {
-    if (target.apply(List.of(new Operation(path, Entry.ABSENT, action))).get(0)
+  private void create(String path, Entry expected, Operation.Action action) throws IOException {
+    if (target.apply(List.of(new Operation(path, expected, action))).get(0)
         instanceof Outcome.Failed failed) {
       throw failed.cause();
     }

@@ -12,6 +12,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.engine.BandwidthLimiter;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -25,6 +26,19 @@ record TreeView(FileSystem files, String namespace, String root, AccountTranslat
 
   static TreeView of(MirrorSide side, Optional<String> snapshot) {
     return snapshot.isPresent() ? live(side).at(snapshot.get()) : live(side);
+  }
+
+  /// Returns whether this tree's entry has the same data as another tree's.
+  boolean hasSameData(FileStatus file, TreeView tree, FileStatus other) throws IOException {
+    if (other.type() != file.type() || other.size() != file.size()) {
+      return false;
+    } else if (!file.isRegular()) {
+      return file.linkTarget().equals(other.linkTarget());
+    }
+    try (FileReader one = open(file);
+        FileReader two = tree.open(other)) {
+      return new ContentComparison(one, two).sameBytes(new BandwidthLimiter(0));
+    }
   }
 
   TreeView at(String snapshot) {

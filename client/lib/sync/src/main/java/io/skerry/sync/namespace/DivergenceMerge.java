@@ -1,0 +1,313 @@
+package io.skerry.sync.namespace;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.SnapshotDiff.Change;
+import io.skerry.client.SnapshotDiff.Kind;
+import io.skerry.proto.parallel.Parallel;
+import io.skerry.proto.types.FileType;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.AttributeMerge;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/// Applies a former primary's changes at the new one, comparing both with their common snapshot.
+/// The new primary stays writable, so every change is conditional on what was compared.
+///
+/// A directory is renamed. A renamed file is stored under its new name and deleted under the old.
+final class DivergenceMerge {
+  private static final int CONCURRENT_CHANGES = 32;
+
+  private final DivergenceRescue rescue;
+  private final TreeView old;
+  private final MergeBase oldBase;
+  private final MergeBase base;
+  private final TreeView primary;
+  private final ClusterEndpoint target;
+  private final TreeChanges mine;
+  private volatile TreeChanges theirs = TreeChanges.NONE;
+
+  /// The paths of the snapshot whose entries the former primary has rewritten, moved or deleted.
+  private final Set<String> superseded = new HashSet<>();
+
+  /// The paths at the new primary that stand for a file of the former one.
+  private final Set<String> stored = ConcurrentHashMap.newKeySet();
+
+  private final Parallel parallel = new Parallel(CONCURRENT_CHANGES);
+
+  DivergenceMerge(DivergenceRescue rescue, TreeChanges mine, MergeBase oldBase, MergeBase base) {
+    this.rescue = rescue;
+    this.old = rescue.old();
+    this.target = rescue.target();
+    this.mine = mine;
+    this.oldBase = oldBase;
+    this.base = base;
+    this.primary = base.live();
+    for (Change change : mine.list()) {
+      removedPath(change).ifPresent(superseded::add);
+      if (DivergenceRescue.needsSaving(change)) {
+        mine.earlier(change.path()).ifPresent(superseded::add);
+      }
+    }
+  }
+
+  private static Optional<String> removedPath(Change change) {
+    return change.kind() == Kind.DELETED
+        ? Optional.of(change.path())
+        : change.from().filter(unused -> DivergenceRescue.needsSaving(change));
+  }
+
+  void run(String common) throws IOException {
+    theirs = TreeChanges.read(primary, common, Optional.empty());
+    renameDirectories(common);
+    rescue.followRenames(path -> mine.earlier(path).flatMap(theirs::later));
+    parallel.forEach(
+        select(it -> it.kind() == Kind.MODIFIED && !it.dataChanged()), this::setAttributes);
+    List<Change> removals = select(it -> removedPath(it).isPresent());
+    Set<String> reused = new HashSet<>();
+    for (Change change : select(it -> it.kind() != Kind.DELETED)) {
+      Optional<String> before =
+          mine.earlier(TreePath.parent(change.path()))
+              .map(it -> TreePath.child(it, TreePath.name(change.path())));
+      if (before.filter(superseded::contains).isPresent()
+          && oldBase
+              .tree()
+              .find(before.get())
+              .filter(it -> it.isDirectory() != (change.type() == FileType.DIRECTORY))
+              .isPresent()) {
+        reused.add(before.get());
+      }
+    }
+    // Other removals come last, so that a failure leaves a renamed file under its old name.
+    Predicate<Change> early = it -> TreePath.isWithinAny(removedPath(it).orElseThrow(), reused);
+    remove(removals.stream().filter(early).toList());
+    parallel.forEach(
+        select(DivergenceRescue::needsSaving).stream().map(Change::path).distinct().toList(),
+        path -> rescue.attempt(path, () -> save(path)));
+    for (Change change :
+        select(it -> it.kind() == Kind.CREATED && !DivergenceRescue.needsSaving(it))) {
+      createEmpty(change);
+    }
+    rescue.requireNoFailures();
+    remove(removals.stream().filter(early.negate()).toList());
+  }
+
+  private List<Change> select(Predicate<Change> test) {
+    return mine.list().stream().filter(test).sorted(Comparator.comparing(Change::path)).toList();
+  }
+
+  /// Repeats while that makes progress, because one rename can free the name for another.
+  private void renameDirectories(String common) throws IOException {
+    List<Change> left =
+        new ArrayList<>(select(it -> it.kind() == Kind.RENAMED && it.type() == FileType.DIRECTORY));
+    for (int before = -1; before != left.size(); ) {
+      before = left.size();
+      for (Change change : List.copyOf(left)) {
+        if (rename(change, common)) {
+          left.remove(change);
+        }
+      }
+    }
+    left.forEach(rescue::notApplied);
+  }
+
+  private boolean rename(Change change, String common) throws IOException {
+    String earlier = change.from().orElseThrow();
+    Optional<String> from = theirs.later(earlier);
+    if (from.isEmpty()) {
+      return false;
+    }
+    rescue.followRenames(path -> mine.earlier(path).flatMap(theirs::later));
+    String to = rescue.place(change.path());
+    boolean beside = TreePath.parent(from.get()).equals(TreePath.parent(to));
+    Entry entry = target.stat(from.get());
+    if (from.get().equals(to) || (entry.isAbsent() && target.stat(to).isDirectory())) {
+      return true;
+    }
+    // Another directory may admit other users to what was written here since.
+    boolean safe =
+        entry.isDirectory()
+            && TreePath.name(from.get()).equals(TreePath.name(earlier))
+            && (beside || !theirs.hasChangesWithin(from.get()))
+            && !TreePath.isWithin(to, from.get());
+    if (!safe || !apply(from.get(), entry, new Operation.Move(to))) {
+      return false;
+    }
+    theirs = TreeChanges.read(primary, common, Optional.empty());
+    return true;
+  }
+
+  private void setAttributes(Change change) throws IOException {
+    Optional<String> earlier = mine.earlier(change.path());
+    Optional<FileStatus> before =
+        earlier.isEmpty() ? Optional.empty() : oldBase.tree().find(earlier.get());
+    FileStatus status = old.stat(change.path());
+    if (before.isEmpty() || (!status.isDirectory() && superseded.contains(earlier.get()))) {
+      return;
+    }
+    Attributes was = oldBase.tree().attributes(before.get());
+    Attributes wanted = old.attributes(status);
+    if (wanted.equals(was)) {
+      return;
+    }
+    Optional<String> path = theirs.later(earlier.get()).filter(it -> !it.isEmpty());
+    Entry entry = path.isEmpty() ? Entry.ABSENT : target.stat(path.get());
+    if (!entry.isAbsent()
+        && sameMetadata(entry.attributes(), wanted)
+        && theirs.hasChangesWithin(path.get())) {
+      return;
+    }
+    boolean applied =
+        !entry.isAbsent()
+            && entry.isDirectory() == status.isDirectory()
+            && sameMetadata(entry.attributes(), was)
+            && (!theirs.hasChangesWithin(path.get()) || AttributeMerge.includes(was, wanted))
+            && apply(
+                path.get(),
+                entry,
+                new Operation.SetAttributes(entry.attributes().withChanges(was, wanted)));
+    if (!applied) {
+      rescue.notApplied(change);
+    }
+  }
+
+  private static boolean sameMetadata(Attributes one, Attributes other) {
+    return one.withMtime(0).equals(other.withMtime(0));
+  }
+
+  private void save(String path) throws IOException {
+    FileStatus file = old.stat(path);
+    String place = rescue.place(path);
+    stored.add(place);
+    Entry entry = target.stat(place);
+    Optional<FileStatus> found = primary.find(place);
+    if ((found.isPresent() && old.hasSameData(file, primary, found.get()))
+        || base.hasSeen(place, old, file)) {
+      return;
+    }
+    Optional<Attributes> attributes =
+        found.isPresent() ? replacement(path, file, place, found.get()) : creation(path, file);
+    try {
+      if (attributes.isPresent() && entry.isAbsent() == found.isEmpty()) {
+        rescue.write(place, entry, file, attributes.get());
+        return;
+      }
+    } catch (StaleEntryException e) {
+      // A user has just changed it.
+    }
+    rescue.saveCopy(path, file);
+  }
+
+  /// Returns empty if the file had this name in the snapshot, so that the new primary removed it.
+  private Optional<Attributes> creation(String path, FileStatus file) throws IOException {
+    Optional<String> earlier = mine.earlier(path);
+    Optional<FileStatus> before =
+        earlier.isEmpty() ? Optional.empty() : oldBase.tree().find(earlier.get());
+    return before.filter(it -> !it.isDirectory()).isPresent()
+        ? Optional.empty()
+        : Optional.of(rescue.attributes(file));
+  }
+
+  /// Returns the attributes with which a file may replace what is in its place; empty in a
+  /// conflict.
+  private Optional<Attributes> replacement(
+      String path, FileStatus file, String place, FileStatus found) throws IOException {
+    // Replacing one name would separate it from the others.
+    if (found.isDirectory() || found.links() > 1) {
+      return Optional.empty();
+    }
+    Optional<String> earlier = theirs.earlier(place).filter(superseded::contains);
+    Optional<FileStatus> before =
+        earlier.isEmpty() ? Optional.empty() : base.tree().find(earlier.get());
+    if (!(before.isPresent() && isUnchanged(before.get(), found))
+        && !oldBase.hasSeen(path, primary, found)) {
+      return Optional.empty();
+    }
+    Attributes wanted = old.attributes(file);
+    Attributes current = primary.attributes(found);
+    if (before.isEmpty()) {
+      return Optional.of(wanted).filter(it -> !it.differsInAccess(current));
+    }
+    Attributes was = base.tree().attributes(before.get());
+    if (sameMetadata(current, was) || sameMetadata(current, wanted)) {
+      return Optional.of(wanted);
+    }
+    return Optional.of(current.withMtime(wanted.mtime()))
+        .filter(unused -> sameMetadata(wanted, was) && AttributeMerge.includes(was, current));
+  }
+
+  /// A failover may have restored the file from the snapshot, under a new ID.
+  private boolean isUnchanged(FileStatus before, FileStatus now) throws IOException {
+    return before.versionId().equals(now.versionId())
+        || (before.mtime().equals(now.mtime()) && base.tree().hasSameData(before, primary, now));
+  }
+
+  private void createEmpty(Change change) throws IOException {
+    if (change.type() != FileType.DIRECTORY) {
+      rescue.notApplied(change);
+    } else if (target.stat(rescue.place(change.path())).isAbsent()) {
+      rescue.attempt(change.path(), () -> rescue.directory(change.path()));
+    } else {
+      stored.add(rescue.place(change.path()));
+    }
+  }
+
+  private void remove(List<Change> changes) throws IOException {
+    parallel.forEach(
+        changes.stream().filter(it -> it.type() != FileType.DIRECTORY).toList(), this::remove);
+    List<Change> directories =
+        new ArrayList<>(changes.stream().filter(it -> it.type() == FileType.DIRECTORY).toList());
+    Collections.reverse(directories);
+    for (Change change : directories) {
+      remove(change);
+    }
+  }
+
+  private void remove(Change change) throws IOException {
+    String earlier = removedPath(change).orElseThrow();
+    Optional<String> path =
+        theirs.later(earlier).filter(it -> !stored.contains(it) && !rescue.isDestination(it));
+    Entry entry = path.isEmpty() ? Entry.ABSENT : target.stat(path.get());
+    Optional<FileStatus> found = entry.isAbsent() ? Optional.empty() : primary.find(path.get());
+    if (found.isEmpty()) {
+      return;
+    }
+    FileStatus before = base.tree().stat(earlier);
+    boolean unchanged =
+        before.isDirectory()
+            ? found.get().isDirectory()
+            : isUnchanged(before, found.get())
+                || oldBase.hasSeen(mine.later(earlier).orElse(earlier), primary, found.get());
+    if (!unchanged || !apply(path.get(), entry, new Operation.Delete())) {
+      rescue.notApplied(change);
+    }
+  }
+
+  /// Returns false if the change was refused, for example because a directory is not empty.
+  private boolean apply(String path, Entry expected, Operation.Action action) throws IOException {
+    if (target.apply(List.of(new Operation(path, expected, action))).get(0)
+        instanceof Outcome.Failed failed) {
+      if (failed.cause() instanceof OfflineException
+          || failed.cause() instanceof InterruptedIOException) {
+        throw failed.cause();
+      }
+      return false;
+    }
+    return true;
+  }
+}
