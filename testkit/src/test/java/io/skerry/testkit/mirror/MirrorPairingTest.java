@@ -183,7 +183,8 @@ class MirrorPairingTest {
           .untilAsserted(
               () -> assertFails(ErrorCode.MIRROR_DELETED, () -> local.files().stat("/" + A)));
       assertFails(ErrorCode.MIRROR_DELETED, () -> local.cluster().mirrors().get(A, link.id()));
-      remote.cluster().mirrors().delete(B, link.id());
+      assertFails(ErrorCode.NOT_PERMITTED, () -> remote.cluster().mirrors().delete(B, link.id()));
+      mirrors.delete(B, link.id());
     }
     assertEquals(List.of(), identities());
   }

@@ -75,7 +75,7 @@ public record ChangePreview(List<LinkPreview> links, List<String> warnings) {
                   report.backlogFiles(),
                   report.backlogBytes(),
                   link.status().sinceReport()));
-      if (link.role() == Role.REPLICA && isRunning(link) && report.error().isEmpty()) {
+      if (link.role() == Role.REPLICA && reachesPartner(link)) {
         warnings.add(
             "the service reached %1$s just now; if it is up, a switchover there loses nothing"
                 .formatted(link.peer().siteName()));
@@ -95,6 +95,13 @@ public record ChangePreview(List<LinkPreview> links, List<String> warnings) {
         : Optional.of(
             "clients do not follow between /%s and %s, because the names differ"
                 .formatted(link.namespace(), link.peer().describe()));
+  }
+
+  /// A failover clears the name of the service, whose last report may be from before the loss.
+  static boolean reachesPartner(MirrorLink link) {
+    return isRunning(link)
+        && !link.status().service().isEmpty()
+        && link.status().report().error().isEmpty();
   }
 
   private static boolean isRunning(MirrorLink link) {

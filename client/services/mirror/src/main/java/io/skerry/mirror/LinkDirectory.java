@@ -25,6 +25,9 @@ import java.util.Properties;
 /// @param local the side whose administrator paired the link
 /// @param remote the side that issued the token
 public record LinkDirectory(Path path, String id, String name, Side local, Side remote) {
+  /// The file that a service locks.
+  static final String LOCK = "service.lock";
+
   private static final String DESCRIPTION = "link.properties";
 
   /// The identity in one cluster.
@@ -152,8 +155,20 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
     return path.resolve("state.db");
   }
 
-  /// Removes the directory with its identities and state.
+  /// Removes what the service has cached. A running service keeps its lock.
+  void deleteState() throws IOException {
+    for (Path entry : PrivateFiles.list(path)) {
+      if (!isLeftByPairing(entry) && !entry.endsWith(DESCRIPTION) && !entry.endsWith(LOCK)) {
+        PrivateFiles.delete(entry);
+      }
+    }
+  }
+
+  /// Removes the directory with its identities and state, unless another link has taken it over.
   public void delete() throws IOException {
+    if (exists(path) && !read(path).id().equals(id)) {
+      return;
+    }
     Files.deleteIfExists(path.resolve(DESCRIPTION));
     PrivateFiles.delete(path);
   }

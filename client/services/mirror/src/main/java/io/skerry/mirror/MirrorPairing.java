@@ -10,6 +10,7 @@ import io.skerry.client.auth.JoinKey;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.SiteLocations;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,7 @@ public final class MirrorPairing {
   /// @param settings empty for those of the existing link, or else the defaults
   /// @param allowSiteBound whether to mirror a namespace that is bound to sites
   /// @param merge the names under which the accounts of both clusters are the same, or `all`
+  /// @param replace whether to delete the namespace's link to a lost partner
   public record Request(
       String namespace,
       String token,
@@ -64,7 +67,8 @@ public final class MirrorPairing {
       Mode mode,
       Optional<Settings> settings,
       boolean allowSiteBound,
-      Set<String> merge) {
+      Set<String> merge,
+      boolean replace) {
     public Request {
       merge = Set.copyOf(merge);
     }
@@ -77,7 +81,7 @@ public final class MirrorPairing {
         Mode mode,
         Optional<Settings> settings,
         boolean allowSiteBound) {
-      this(namespace, token, name, mode, settings, allowSiteBound, Set.of());
+      this(namespace, token, name, mode, settings, allowSiteBound, Set.of(), false);
     }
 
     /// Omits the token.
@@ -92,9 +96,15 @@ public final class MirrorPairing {
   /// @param link the local side
   /// @param existed whether the link existed before the call
   /// @param notices the accounts that were merged, or have another name or ID at the other side
+  /// @param warnings why clients may not reach the primary
   public record Result(
-      MirrorLink link, LinkDirectory directory, boolean existed, List<String> notices) {}
+      MirrorLink link,
+      LinkDirectory directory,
+      boolean existed,
+      List<String> notices,
+      List<String> warnings) {}
 
+  private final ClusterAdmin cluster;
   private final Mirrors mirrors;
   private final PairingPlan plan;
   private final String namespace;
@@ -102,8 +112,9 @@ public final class MirrorPairing {
   private final Path pending;
   private List<String> notices = List.of();
 
-  private MirrorPairing(Mirrors mirrors, PairingPlan plan, Path root) {
-    this.mirrors = mirrors;
+  private MirrorPairing(ClusterAdmin cluster, PairingPlan plan, Path root) {
+    this.cluster = cluster;
+    this.mirrors = cluster.mirrors();
     this.plan = plan;
     this.namespace = plan.request().namespace();
     this.directory = root.resolve(plan.name());
@@ -138,7 +149,7 @@ public final class MirrorPairing {
       if (lock.tryLock() == null) {
         throw new IOException("another process is pairing a mirror in " + root + "; try again");
       }
-      return new MirrorPairing(admin.cluster().mirrors(), plan, root).run();
+      return new MirrorPairing(admin.cluster(), plan, root).run();
     }
   }
 
@@ -175,7 +186,28 @@ public final class MirrorPairing {
                       wanted.bytesPerSecond(),
                       wanted.options())));
     }
-    return new Result(row, link, existed, notices);
+    return new Result(row, link, existed, notices, warnings(row));
+  }
+
+  private List<String> warnings(MirrorLink row) throws SkerryException {
+    List<String> warnings = new ArrayList<>(ChangePreview.unequalNames(row).stream().toList());
+    SiteLocations known = cluster.partners().locateNamespaces();
+    known.namespaces().stream()
+        .filter(it -> it.namespace().equals(namespace))
+        .flatMap(it -> Stream.concat(Stream.of(known.site()), it.partners().stream()))
+        .filter(site -> PairingIdentity.isLoopback(site.joinServers()))
+        .forEach(
+            site ->
+                warnings.add(
+                    "clients on other machines cannot follow to %s, which has only loopback addresses; start its servers with --host"
+                        .formatted(site.name())));
+    plan.replaced()
+        .ifPresent(
+            old ->
+                warnings.add(
+                    "nothing freezes the replaced site %s any longer; if it returns, keep it away from clients"
+                        .formatted(old.peer().siteName())));
+    return warnings;
   }
 
   /// Makes each side trust the other's CA and merges accounts, which an identity can do only while
@@ -202,12 +234,26 @@ public final class MirrorPairing {
     }
     LinkDirectory link = LinkDirectory.read(directory);
     if (!link.id().equals(plan.id())) {
+      if (plan.request().replace() && isReplaced(link)) {
+        return Optional.empty();
+      }
       throw new IOException(
           directory
               + " belongs to another link; choose another --name or, if that link was deleted,"
               + " remove the directory");
     }
     return Optional.of(link);
+  }
+
+  /// Returns whether a directory belongs to the replaced link, or to one that an earlier attempt
+  /// has deleted.
+  private boolean isReplaced(LinkDirectory link) throws SkerryException {
+    String self = cluster.describe().cluster();
+    return Stream.of(link.local(), link.remote())
+            .anyMatch(it -> it.cluster().equals(self) && it.namespace().equals(namespace))
+        && mirrors.list(namespace).stream()
+            .filter(it -> it.id().equals(link.id()))
+            .allMatch(it -> plan.replaced().map(MirrorLink::id).equals(Optional.of(it.id())));
   }
 
   /// Obtains both identities, enters them in the rows and stores them.
@@ -217,6 +263,9 @@ public final class MirrorPairing {
     try (PairingIdentity local = joinLocal();
         PairingIdentity remote = PairingIdentity.join(plan.token(), remoteKey())) {
       boolean existed = link(local, remote);
+      if (previous.isEmpty() && LinkDirectory.exists(directory)) {
+        LinkDirectory.read(directory).deleteState();
+      }
       LinkDirectory.Side first = local.store(directory);
       LinkDirectory.Side second = remote.store(directory);
       // The state database depends on the order of the sides.
@@ -309,7 +358,9 @@ public final class MirrorPairing {
     Mode mode = plan.request().mode();
     MirrorSpec here = plan.spec(local, mode.localRole, remote, plan.isLocalLeaf());
     MirrorSpec there = plan.spec(remote, mode.remoteRole, local, !plan.isLocalLeaf());
-    if (there.leaf()) {
+    // The other side is the more likely to refuse, and a replaced link cannot be brought back.
+    boolean localFirst = there.leaf() && plan.replaced().isEmpty();
+    if (localFirst) {
       mirrors.create(here);
     }
     try {
@@ -318,7 +369,10 @@ public final class MirrorPairing {
       throw new SkerryException(
           e.errorCode(), "", "at " + here.peer().siteName() + ": " + e.getMessage(), e);
     }
-    if (here.leaf()) {
+    if (plan.replaced().isPresent()) {
+      mirrors.delete(namespace, plan.replaced().get().id());
+    }
+    if (!localFirst) {
       mirrors.create(here);
     }
   }

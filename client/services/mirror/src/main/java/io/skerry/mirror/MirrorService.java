@@ -66,7 +66,7 @@ public final class MirrorService implements Closeable {
     LinkDirectory directory = LinkDirectory.read(path);
     FileChannel channel =
         FileChannel.open(
-            path.resolve("service.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            path.resolve(LinkDirectory.LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     boolean locked = false;
     try {
       locked = channel.tryLock() != null;

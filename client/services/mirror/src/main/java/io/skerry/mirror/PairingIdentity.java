@@ -63,7 +63,7 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
     String advice;
     if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
       advice = "create another at that cluster: skerry mirror token " + token.account().namespace();
-    } else if (token.joinToken().servers().stream().allMatch(it -> it.startsWith("127."))) {
+    } else if (isLoopback(token.joinToken().servers())) {
       advice =
           "that cluster accepts connections only from its own machine, so run this command there or"
               + " use a server started with --host";
@@ -71,6 +71,10 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
       return e;
     }
     return new SkerryException(e.errorCode(), "", e.getMessage() + "; " + advice, e);
+  }
+
+  static boolean isLoopback(List<String> servers) {
+    return servers.stream().allMatch(it -> it.matches("(127\\.[\\d.]+|localhost|\\[::1]):\\d+"));
   }
 
   Mirrors mirrors() {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -24,13 +25,15 @@ import java.util.regex.Pattern;
 ///
 /// @param established whether another token created the link
 /// @param linked whether the local namespace has other links
+/// @param replaced the link to a lost partner, which the new one replaces
 record PairingPlan(
     Request request,
     MirrorToken token,
     String id,
     String name,
     boolean established,
-    boolean linked) {
+    boolean linked,
+    Optional<MirrorLink> replaced) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   static PairingPlan of(Skerry admin, Request request) throws IOException {
@@ -55,20 +58,55 @@ record PairingPlan(
             link.id(),
             validName(link.name()),
             !link.id().equals(id),
-            links.size() > 1);
+            links.size() > 1,
+            Optional.empty());
       }
     }
     String name = validName(request.name().orElse(request.namespace()));
-    if (admin.cluster().mirrors().list().stream()
-        .anyMatch(link -> link.name().equals(name) && !link.id().equals(id))) {
-      throw new IOException("mirror " + name + " already exists; choose another --name");
+    Optional<MirrorLink> replaced =
+        request.replace() ? lostLink(request, links, name) : Optional.empty();
+    links = links.stream().filter(it -> !replaced.equals(Optional.of(it))).toList();
+    for (MirrorLink link : admin.cluster().mirrors().list()) {
+      if (link.name().equals(name)
+          && !link.id().equals(id)
+          && !replaced.map(MirrorLink::id).equals(Optional.of(link.id()))) {
+        throw new IOException(
+            "mirror %s already exists; choose another --name or, if %s is lost for good, add --replace"
+                .formatted(name, link.peer().siteName()));
+      }
     }
     if (request.mode() == Mode.PULL) {
       requireTarget(admin, request.namespace(), links);
     } else {
       requireSource(admin, request, links);
     }
-    return new PairingPlan(request, token, id, name, false, !links.isEmpty());
+    return new PairingPlan(request, token, id, name, false, !links.isEmpty(), replaced);
+  }
+
+  /// Returns the link of the given name, or else the only one.
+  private static Optional<MirrorLink> lostLink(Request request, List<MirrorLink> links, String name)
+      throws IOException {
+    List<MirrorLink> candidates =
+        links.stream().filter(it -> links.size() == 1 || it.name().equals(name)).toList();
+    if (candidates.isEmpty()) {
+      if (!links.isEmpty()) {
+        throw new IOException(
+            "/%s has several links; select the lost one with --name"
+                .formatted(request.namespace()));
+      }
+      return Optional.empty();
+    }
+    MirrorLink link = candidates.getFirst();
+    if (!link.role().isWritable() || request.mode() == Mode.PULL) {
+      throw new IOException(
+          "only a primary can replace its partner, and without --pull; see: skerry mirror status "
+              + link.name());
+    } else if (ChangePreview.reachesPartner(link)) {
+      throw new IOException(
+          "mirror %1$s still reaches %2$s; to end it anyway, run: skerry mirror delete %1$s"
+              .formatted(link.name(), link.peer().siteName()));
+    }
+    return Optional.of(link);
   }
 
   private static MirrorToken parse(String text) throws SkerryException {

@@ -1,22 +1,30 @@
 package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,20 +33,26 @@ import picocli.CommandLine.Parameters;
 /// Pairs two namespaces.
 @Command(
     name = "create",
-    header = "Link a namespace to the one that a token names.",
+    header = "Link namespaces to those that tokens name.",
     description =
         "Stores an identity for each cluster in the link's directory, for skerry mirror"
             + " run. The target of a one-way link must be empty and becomes read-only. On an"
             + " existing link, replaces the identities without copying again.",
     footer = {
       "  skerry mirror create data --token-file token",
+      "  skerry mirror create --all --pull --token-file token",
       "  skerry mirror create data --token - --pull --every 15m --bwlimit 10M",
       "  skerry mirror create data --token-file token --two-way --name paris"
     })
 final class MirrorCreate extends Subcommand {
-  private static final int MAX_TOKEN_BYTES = 65_536;
+  private static final int MAX_TOKEN_BYTES = 4 << 20;
 
-  private record Result(MirrorLink link, Path directory, boolean existed, List<String> notices) {}
+  private record Result(
+      MirrorLink link,
+      Path directory,
+      boolean existed,
+      List<String> notices,
+      List<String> warnings) {}
 
   @Option(
       names = "--token",
@@ -55,7 +69,8 @@ final class MirrorCreate extends Subcommand {
   @Option(
       names = "--name",
       paramLabel = "LINK",
-      description = "Name of the link in both clusters (default: the namespace's).")
+      description =
+          "Name of the link in both clusters (default: the namespace's). Several links are named NAMESPACE-LINK.")
   private Optional<String> name = Optional.empty();
 
   @Option(names = "--pull", description = "Copy from the token's cluster to this one.")
@@ -81,47 +96,120 @@ final class MirrorCreate extends Subcommand {
   @Mixin private SiteNameOption siteName = new SiteNameOption();
   @Mixin private LinkRoot root = new LinkRoot();
 
-  @Option(names = "--json", description = "Print JSON.")
+  @Option(names = "--json", description = "Print JSON; an array with --all or several namespaces.")
   private boolean json;
+
+  @Option(names = "--all", description = "Link each token's namespace to the one of the same name.")
+  private boolean all;
+
+  @Option(
+      names = "--replace",
+      description = "Delete each namespace's link to a partner that is lost for good.")
+  private boolean replace;
 
   @Parameters(
       paramLabel = "NAMESPACE",
-      description = "Name in this cluster; --pull and --two-way create it if it is missing.")
-  private String operand = "";
+      description = "Names in this cluster; --pull and --two-way create missing ones.")
+  private List<String> operands = List.of();
 
   @Override
   public Integer call() throws IOException {
-
     if (pull && twoWay) {
       throw CommandException.usage("--pull and --two-way cannot be combined");
+    } else if (all != operands.isEmpty()) {
+      throw CommandException.usage("specify either namespaces or --all");
     }
-    MirrorPairing.Mode oneWay = pull ? MirrorPairing.Mode.PULL : MirrorPairing.Mode.PUSH;
     Optional<MirrorConfig.Settings> settings =
         options.isEmpty()
             ? Optional.empty()
             : Optional.of(options.apply(MirrorConfig.Settings.DEFAULT, twoWay));
-    var request =
-        new MirrorPairing.Request(
-            Namespaces.name(operand),
-            readToken(),
-            name,
-            twoWay ? MirrorPairing.Mode.TWO_WAY : oneWay,
-            settings,
-            ignoreSites,
-            merge);
-    return AdminRunner.run(
-        context(),
-        List.of(),
-        admin -> {
-          siteName.apply(admin.cluster(), terminal());
-          if (pull || twoWay) {
-            Namespaces.createIfMissing(admin.cluster(), request.namespace(), terminal());
-          }
-          print(MirrorPairing.pair(admin, root.path(context()), request));
-        });
+    MirrorPairing.Mode oneWay = pull ? MirrorPairing.Mode.PULL : MirrorPairing.Mode.PUSH;
+    List<MirrorPairing.Request> requests = new ArrayList<>();
+    match(readTokens())
+        .forEach(
+            (namespace, text) ->
+                requests.add(
+                    new MirrorPairing.Request(
+                        namespace,
+                        text,
+                        name.map(it -> isSeveral() ? namespace + '-' + it : it),
+                        twoWay ? MirrorPairing.Mode.TWO_WAY : oneWay,
+                        settings,
+                        ignoreSites,
+                        merge,
+                        replace)));
+    return AdminRunner.run(context(), List.of(), admin -> pair(admin, requests));
   }
 
-  private String readToken() throws IOException {
+  private boolean isSeveral() {
+    return all || operands.size() > 1;
+  }
+
+  /// Returns the token for each namespace of this cluster. Only a single token may have another
+  /// name.
+  private Map<String, String> match(List<MirrorToken> tokens) {
+    Map<String, String> byName = new TreeMap<>();
+    for (MirrorToken each : tokens) {
+      if (byName.put(each.account().namespace(), each.text()) != null) {
+        throw CommandException.usage("there are several tokens for /" + each.account().namespace());
+      }
+    }
+    List<String> names = operands.stream().map(Namespaces::name).toList();
+    if (names.size() == 1 && tokens.size() == 1) {
+      return Map.of(names.getFirst(), tokens.getFirst().text());
+    }
+    for (String namespace : names) {
+      if (!byName.containsKey(namespace)) {
+        throw CommandException.usage(
+            "there is no token for /%s; run at the other cluster: skerry mirror token %s"
+                .formatted(namespace, String.join(" ", names)));
+      }
+    }
+    byName.keySet().removeIf(it -> !all && !names.contains(it));
+    return byName;
+  }
+
+  private void pair(Skerry admin, List<MirrorPairing.Request> requests) throws IOException {
+    siteName.apply(admin.cluster(), terminal());
+    List<String> own = admin.cluster().namespaces().stream().map(NamespaceStatus::name).toList();
+    List<MirrorPairing.Result> results = new ArrayList<>();
+    boolean failed = false;
+    for (MirrorPairing.Request request : requests) {
+      try {
+        if (pull || twoWay) {
+          Namespaces.createIfMissing(admin.cluster(), request.namespace(), terminal());
+        } else if (all && !own.contains(request.namespace())) {
+          terminal().note("skipped /" + request.namespace() + ", which this cluster does not have");
+          continue;
+        }
+        results.add(MirrorPairing.pair(admin, root.path(context()), request));
+      } catch (IOException e) {
+        if (!isSeveral() || e instanceof InterruptedIOException) {
+          throw e;
+        }
+        terminal().error("/" + request.namespace() + ": " + FailureReason.describe(e));
+        failed = true;
+      }
+    }
+    print(results);
+    List<String> missing =
+        own.stream()
+            .filter(it -> requests.stream().noneMatch(request -> request.namespace().equals(it)))
+            .toList();
+    if (all && !pull && !missing.isEmpty()) {
+      terminal()
+          .note(
+              "some namespaces have no token; to link them too, run at the other cluster: skerry mirror token "
+                  + String.join(" ", missing));
+    }
+    if (failed || results.isEmpty()) {
+      throw CommandException.of(
+          "linked %d of %d namespace(s); the same tokens work again on this machine"
+              .formatted(results.size(), requests.size()));
+    }
+  }
+
+  private List<MirrorToken> readTokens() throws IOException {
     if (token.isPresent() == tokenFile.isPresent()) {
       throw CommandException.usage(
           "specify either --token or --token-file; to get a token,"
@@ -129,40 +217,63 @@ final class MirrorCreate extends Subcommand {
     }
     String text = token.orElse("");
     if (text.equals("-") || tokenFile.equals(Optional.of("-"))) {
-      text = Terminal.readFirstLine();
+      // A pasted token ends with its line.
+      text =
+          terminal().isInteractive() && !isSeveral() ? Terminal.readFirstLine() : read(System.in);
     } else if (tokenFile.isPresent()) {
       try (InputStream in = Files.newInputStream(context().localFile(tokenFile.get()))) {
-        text = new String(in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8);
+        text = read(in);
       }
     }
     try {
-      return MirrorToken.parse(text).text();
+      return Stream.of(text.strip().split("\\s+")).map(MirrorToken::parse).toList();
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
   }
 
-  private void print(MirrorPairing.Result result) {
-    MirrorLink link = result.link();
+  private static String read(InputStream in) throws IOException {
+    return new String(in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8);
+  }
+
+  private void print(List<MirrorPairing.Result> results) {
+    results.stream().flatMap(it -> it.warnings().stream()).distinct().forEach(terminal()::note);
     if (json) {
-      terminal()
-          .json(new Result(link, result.directory().path(), result.existed(), result.notices()));
+      List<Result> links =
+          results.stream()
+              .map(
+                  it ->
+                      new Result(
+                          it.link(),
+                          it.directory().path(),
+                          it.existed(),
+                          it.notices(),
+                          it.warnings()))
+              .toList();
+      terminal().json(isSeveral() ? links : links.getFirst());
       return;
     }
-    printLine(
-        "%s link %s: /%s (%s) and %s"
-            .formatted(
-                result.existed() ? "paired the existing" : "created",
-                link.name(),
-                link.namespace(),
-                LinkText.role(link),
-                LinkText.peer(link)));
-    result.notices().forEach(this::printLine);
-    if (result.notices().size() > 1 && merge.isEmpty()) {
+    for (MirrorPairing.Result result : results) {
+      MirrorLink link = result.link();
+      printLine(
+          "%s link %s: /%s (%s) and %s"
+              .formatted(
+                  result.existed() ? "paired the existing" : "created",
+                  link.name(),
+                  link.namespace(),
+                  LinkText.role(link),
+                  LinkText.peer(link)));
+    }
+    List<String> notices =
+        results.stream().flatMap(it -> it.notices().stream()).distinct().toList();
+    notices.forEach(this::printLine);
+    if (notices.size() > 1 && merge.isEmpty()) {
       printLine(
           "if equal names are the same people, repeat token and create with --merge NAME,... or --merge all");
     }
-    printLine("its identities are in " + result.directory().path());
-    printLine("start the service, unless it is running: " + root.runCommand(context()));
+    if (!results.isEmpty()) {
+      printLine("the identities are in " + root.path(context()));
+      printLine("start the service, unless it is running: " + root.runCommand(context()));
+    }
   }
 }

@@ -6,7 +6,11 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,11 +19,11 @@ import picocli.CommandLine.Parameters;
 /// Issues a pairing token.
 @Command(
     name = "token",
-    header = "Create a one-time token that pairs a namespace with another cluster.",
+    header = "Create one-time tokens that pair namespaces with another cluster.",
     description =
-        "Run this at the cluster that accepts connections. Creates the namespace if it is"
-            + " missing. The holder of the token can read and change all files in the namespace.",
-    footer = {"  skerry mirror token data >token"})
+        "Run this at the cluster that accepts connections. Prints one token per namespace, and"
+            + " creates missing namespaces. A token's holder can read and change all files in its namespace.",
+    footer = {"  skerry mirror token data >token", "  skerry mirror token --all >token"})
 final class MirrorTokenCommand extends Subcommand {
 
   private record Result(String token, String namespace, Duration ttl) {}
@@ -29,35 +33,54 @@ final class MirrorTokenCommand extends Subcommand {
 
   @Mixin private SiteNameOption siteName = new SiteNameOption();
 
-  @Option(names = "--json", description = "Print JSON.")
+  @Option(names = "--json", description = "Print JSON; an array with --all or several namespaces.")
   private boolean json;
 
-  @Parameters(paramLabel = "NAMESPACE", description = "Name of the namespace in this cluster.")
-  private String operand = "";
+  @Option(names = "--all", description = "Include every namespace of this cluster.")
+  private boolean all;
+
+  @Parameters(paramLabel = "NAMESPACE", description = "Names of namespaces in this cluster.")
+  private List<String> operands = List.of();
 
   @Override
   public Integer call() throws IOException {
-
-    String namespace = Namespaces.name(operand);
+    Set<String> names = new LinkedHashSet<>(operands.stream().map(Namespaces::name).toList());
     Duration lifetime = Quantity.parseDuration(ttl.orElse("1h"));
     if (!lifetime.isPositive()) {
       throw CommandException.usage("--ttl must be at least 1s");
+    } else if (names.isEmpty() && !all) {
+      throw CommandException.usage("specify namespaces or --all");
     }
     return AdminRunner.run(
         context(),
         cluster -> {
           siteName.apply(cluster, terminal());
-          Namespaces.createIfMissing(cluster, namespace, terminal());
-          String token = cluster.mirrors().createToken(namespace, lifetime);
-          if (json) {
-            terminal().json(new Result(token, namespace, lifetime));
-          } else {
-            terminal().step(token);
-            terminal()
-                .note(
-                    "within %s, run at the other cluster: skerry mirror create %s --token-file FILE"
-                        .formatted(Quantity.formatDuration(lifetime), namespace));
+          if (all) {
+            cluster.namespaces().forEach(it -> names.add(it.name()));
           }
+          List<Result> results = new ArrayList<>();
+          for (String name : names) {
+            Namespaces.createIfMissing(cluster, name, terminal());
+            results.add(new Result(cluster.mirrors().createToken(name, lifetime), name, lifetime));
+          }
+          print(results, lifetime);
         });
+  }
+
+  private void print(List<Result> results, Duration lifetime) {
+    boolean several = all || results.size() > 1;
+    if (results.isEmpty()) {
+      throw CommandException.of("this cluster has no namespaces; name those to create");
+    } else if (json) {
+      terminal().json(several ? results : results.getFirst());
+    } else {
+      results.forEach(it -> terminal().step(it.token()));
+      terminal()
+          .note(
+              "within %s, run at the other cluster: skerry mirror create %s --token-file FILE, with --pull if this is the primary"
+                  .formatted(
+                      Quantity.formatDuration(lifetime),
+                      several ? "--all" : results.getFirst().namespace()));
+    }
   }
 }

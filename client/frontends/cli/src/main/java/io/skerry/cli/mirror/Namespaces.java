@@ -23,10 +23,7 @@ final class Namespaces {
   static void createIfMissing(ClusterAdmin cluster, String name, Terminal terminal)
       throws IOException {
     if (MirrorPairing.createNamespaceIfMissing(cluster, name)) {
-      terminal.note(
-          "created /"
-              + name
-              + " with default settings; it is private until you run: skerry namespace grant");
+      terminal.note("created /" + name + ", which is private until it has roles");
     }
   }
 }

@@ -219,7 +219,7 @@ public final class DivergenceRescue {
 
   private boolean isSame(FileStatus file, Optional<FileStatus> found) throws IOException {
     return found.isPresent()
-        && found.get().owner().equals(file.owner())
+        && primary.accounts().owner(found.get()).equals(old.accounts().owner(file))
         && old.hasSameData(file, primary, found.get());
   }
 
