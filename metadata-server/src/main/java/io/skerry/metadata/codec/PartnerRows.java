@@ -21,6 +21,7 @@ final class PartnerRows {
         .setSite(PartnerMessages.message(r.site()))
         .setSealingKey(r.sealingKey())
         .setIssuedMillis(r.issuedMillis())
+        .setPairedMillis(r.pairedMillis())
         .setNamespaces(r.namespaces())
         .setDigest(r.digest())
         .build();
@@ -45,7 +46,8 @@ final class PartnerRows {
         r.getSealingKey(),
         r.getIssuedMillis(),
         r.getDigest(),
-        r.getNamespaces());
+        r.getNamespaces(),
+        r.getPairedMillis());
   }
 
   static Row handovers(HandoversRow r) {

@@ -98,9 +98,10 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
             .recoveryPoint()
             .map(it -> ", recovery point " + it.sourceTime().truncatedTo(ChronoUnit.SECONDS))
             .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
-    return "mirror %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
+    return "mirror %s with %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
         .formatted(
             link.name(),
+            link.config().peer().siteName(),
             link.role().label(),
             link.config().settings().paused() ? ", paused" : "",
             link.lagMillis(nowMillis) / 1_000,
@@ -138,7 +139,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
       return new HealthProblem(
           code,
           Subject.namespace(namespace),
-          "mirror " + link.name() + ' ' + state,
+          "mirror %s with %s %s".formatted(link.name(), link.config().peer().siteName(), state),
           effect,
           "run: skerry mirror " + command + ' ' + link.name());
     }

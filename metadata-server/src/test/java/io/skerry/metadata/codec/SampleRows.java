@@ -411,7 +411,8 @@ public final class SampleRows {
               "k",
               5,
               "d",
-              3),
+              3,
+              4),
           new Handovers(
               7,
               List.of(

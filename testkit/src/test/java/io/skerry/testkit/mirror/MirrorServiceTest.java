@@ -28,6 +28,7 @@ import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -259,6 +261,33 @@ class MirrorServiceTest extends TwoNamespaces {
 
     pair(Mode.PUSH);
     eventually(() -> names(b).equals(List.of("file", "waiting")));
+  }
+
+  @Test
+  void aStandbyWaitsAndKeepsTheLinkOnceItHasTakenOver() throws Exception {
+    pair(Mode.PUSH);
+    Path original = directory;
+    Path copy = root.resolve("standby");
+    try (Stream<Path> paths = Files.walk(original)) {
+      for (Path path : paths.toList()) {
+        Files.copy(
+            path, copy.resolve(original.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    runOnce();
+    directory = copy;
+    assertRefused("standing by", this::runOnce);
+    start();
+    write(a + "later", "two");
+    // This spares the test the wait for the first service's silence.
+    mirrors.acquire(first.namespace(), id);
+    mirrors.acquire(second.namespace(), id);
+    eventually(
+        () -> files.exists(b + "later") && row(second).status().service().endsWith("standby"));
+    directory = original;
+    assertRefused("standing by", this::runOnce);
+    at(first).switchover();
+    assertTrue(row(first).status().service().endsWith("standby"));
   }
 
   @Test

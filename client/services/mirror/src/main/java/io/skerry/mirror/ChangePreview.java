@@ -18,7 +18,7 @@ import java.util.Optional;
 /// cluster knows. Computing it needs neither the other cluster nor the service.
 ///
 /// @param warnings those that concern the whole site
-public record ChangePreview(List<LinkPreview> links, List<String> warnings) {
+public record ChangePreview(List<LinkPreview> links, Stranded stranded, List<String> warnings) {
   /// The effect on one link.
   ///
   /// @param refusal why the change would fail
@@ -52,8 +52,13 @@ public record ChangePreview(List<LinkPreview> links, List<String> warnings) {
     for (MirrorLink link : links) {
       previews.add(preview(link, change, force));
     }
-    return new ChangePreview(
-        previews, wholeSite ? unlinked(admin, links.getFirst(), change) : List.of());
+    List<String> warnings = new ArrayList<>();
+    if (wholeSite) {
+      warnings.addAll(unlinked(admin, links.getFirst(), change));
+    }
+    Stranded stranded =
+        change == Change.FAILOVER ? Stranded.of(admin.cluster(), links) : Stranded.NONE;
+    return new ChangePreview(previews, stranded, warnings);
   }
 
   /// Returns whether the change would fail for some link.

@@ -26,7 +26,7 @@ import java.util.Set;
 record LinkModel(Site local, Site remote, Optional<Running> running) {
   private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
-      new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false, "", 0);
+      new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false, "", 0, Instant.EPOCH);
 
   record Site(MirrorLink row, int tree) {}
 

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 /// @param issuedMillis by the partner's clock
 /// @param digest identifies the statement's payload
 /// @param namespaces how many it has, with or without a link
+/// @param pairedMillis when its first statement was issued, from which time it announced this site
 public record MirrorPartner(
     int namespace,
     String linkId,
@@ -21,7 +22,8 @@ public record MirrorPartner(
     String sealingKey,
     long issuedMillis,
     String digest,
-    int namespaces)
+    int namespaces,
+    long pairedMillis)
     implements Row {
   public static RowKey<MirrorPartner> key(Mirror link) {
     return key(link.namespace(), link.id());

@@ -345,12 +345,13 @@ public final class MirrorHandlers implements BindableService {
             .setReport(
                 MirrorMessages.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
             .setService(link.status().service())
-            .setPartnerNamespaces(
-                view.get(MirrorPartner.key(link)).map(MirrorPartner::namespaces).orElse(0))
             .setSilent(link.isSilent(now));
     link.snapshots()
         .recoveryPoint()
         .ifPresent(it -> info.setRecoveryPoint(MirrorMessages.message(it)));
+    view.get(MirrorPartner.key(link))
+        .ifPresent(
+            it -> info.setPartnerNamespaces(it.namespaces()).setPairedMillis(it.pairedMillis()));
     link.status().report().ifPresent(_ -> info.setReportAgeMillis(link.reportAgeMillis(now)));
     return info.build();
   }

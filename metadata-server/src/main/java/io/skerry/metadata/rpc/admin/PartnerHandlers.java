@@ -210,7 +210,8 @@ public final class PartnerHandlers implements BindableService {
             Base64.getEncoder().encodeToString(payload.getSealingKey().toByteArray()),
             body.getIssuedMillis(),
             digest(body.getPayload()),
-            payload.getNamespaces());
+            payload.getNamespaces(),
+            found.side().partner().map(MirrorPartner::pairedMillis).orElse(body.getIssuedMillis()));
     List<Handover> handovers = PartnerMessages.handovers(payload.getHandoversList());
     var command = new UpdatePartner(found.access(), trusted, partner, handovers);
     return Audit.recordChange(

@@ -5,6 +5,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.SiteOperations;
+import io.skerry.proto.health.NoticeCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,9 +64,12 @@ final class MirrorFailover extends RoleSubcommand {
                   link.warnings()
                       .forEach(
                           it -> terminal().note(link.name() + ": " + terminal().sanitize(it))));
-      preview.warnings().forEach(terminal()::note);
+      siteWarnings(preview).forEach(line -> terminal().note(terminal().sanitize(line)));
     }
     int exitCode = perform(admin, links, Optional.empty(), force);
+    admin.cluster().health().warnings().stream()
+        .filter(it -> it.code() == NoticeCode.PROVIDER_ACCOUNTS_UNCONFIRMED)
+        .forEach(it -> terminal().note(it.description()));
     terminal()
         .note(
             ("when %s is back, run at both sites: skerry mirror failback %s; if it is lost, link a new"

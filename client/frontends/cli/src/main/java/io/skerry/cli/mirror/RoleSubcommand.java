@@ -14,6 +14,7 @@ import io.skerry.mirror.SiteOperations;
 import io.skerry.mirror.SiteOperations.Change;
 import io.skerry.mirror.SiteOperations.Outcome;
 import io.skerry.mirror.SiteOperations.State;
+import io.skerry.mirror.Stranded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +109,23 @@ abstract class RoleSubcommand extends Subcommand {
       link.loss().ifPresent(it -> lines.add("  " + describe(it)));
       link.warnings().forEach(it -> lines.add("  " + it));
     }
-    lines.addAll(preview.warnings());
+    lines.addAll(siteWarnings(preview));
+    return lines;
+  }
+
+  static List<String> siteWarnings(ChangePreview preview) {
+    List<String> lines = new ArrayList<>(preview.warnings());
+    Stranded stranded = preview.stranded();
+    if (!stranded.users().isEmpty()) {
+      lines.add(
+          "users without a credential that works here: " + String.join(", ", stranded.users()));
+    }
+    if (!stranded.devices().isEmpty()) {
+      lines.add("devices that have not learned of this site, and would have to join it:");
+      stranded
+          .devices()
+          .forEach(it -> lines.add("  %s: %s (%s)".formatted(it.user(), it.note(), it.id())));
+    }
     return lines;
   }
 

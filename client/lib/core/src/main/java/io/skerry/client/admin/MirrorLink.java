@@ -10,6 +10,7 @@ import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// One side of a mirror link. The `with` methods prepare a change for [Mirrors#update]. Immutable.
@@ -58,12 +59,14 @@ public record MirrorLink(
   /// @param silent whether a report is overdue
   /// @param service the host and directory of the service that took the fence last; empty if none
   /// @param partnerNamespaces how many namespaces the other cluster last had
+  /// @param paired when the link was created, by the clock of the other cluster
   public record Status(
       MirrorReport report,
       Optional<Duration> sinceReport,
       boolean silent,
       String service,
-      int partnerNamespaces) {}
+      int partnerNamespaces,
+      Instant paired) {}
 
   /// Summarizes the settings and the last report.
   public State state() {

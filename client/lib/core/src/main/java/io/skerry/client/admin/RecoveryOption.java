@@ -43,7 +43,7 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
         new RecoveryOption(
             "If a namespace is mirrored to another cluster, promote the mirror",
             "changes after the mirror's recovery point, until a failback",
-            List.of(skerry + " -C OTHER_CLUSTER --as admin mirror failover NAME")),
+            List.of(skerry + " -C OTHER_CLUSTER --as admin mirror failover --all")),
         new RecoveryOption(
             "If no metadata disk is usable, restore a backup and continue as in option 2",
             "all changes since the backup",

@@ -7,6 +7,7 @@ import io.skerry.proto.rpc.MirrorInfo;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.wire.MirrorMessages;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// Converts mirror links to and from protobuf.
@@ -48,6 +49,7 @@ final class MirrorMapper {
             : Optional.empty(),
         info.getSilent(),
         info.getService(),
-        info.getPartnerNamespaces());
+        info.getPartnerNamespaces(),
+        Instant.ofEpochMilli(info.getPairedMillis()));
   }
 }

@@ -1,0 +1,70 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.NamespaceRole;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Who could not connect to this cluster after a failover. In a switchover, the former primary
+/// still tells clients where to go.
+///
+/// @param users imported users without a credential for any of the namespaces
+/// @param devices imported devices that have not contacted the primary since the links were created
+public record Stranded(List<String> users, List<Device> devices) {
+  static final Stranded NONE = new Stranded(List.of(), List.of());
+
+  /// A device that does not know this site.
+  ///
+  /// @param note by default its host name
+  public record Device(String user, String id, String note) {}
+
+  static Stranded of(ClusterAdmin cluster, List<MirrorLink> links) throws SkerryException {
+    List<CredentialStatus> credentials = new ArrayList<>();
+    for (CredentialKind kind : CredentialKind.values()) {
+      // The visitor of a link is not its creator.
+      if (kind != CredentialKind.LINK) {
+        credentials.addAll(cluster.credentials().listAll(kind));
+      }
+    }
+    Set<String> connected =
+        credentials.stream()
+            .filter(it -> it.mirroredNamespaces().isEmpty() || !carrying(links, it).isEmpty())
+            .map(CredentialStatus::user)
+            .collect(Collectors.toSet());
+    List<NamespaceStatus> namespaces =
+        cluster.namespaces().stream()
+            .filter(it -> links.stream().anyMatch(link -> link.namespace().equals(it.name())))
+            .toList();
+    return new Stranded(
+        cluster.users().stream()
+            .filter(it -> it.homeSite().isPresent() && it.revokedAt().isEmpty())
+            .filter(it -> !connected.contains(it.name()))
+            .filter(it -> namespaces.stream().anyMatch(ns -> ns.roleOf(it) != NamespaceRole.NONE))
+            .map(UserAccount::name)
+            .toList(),
+        credentials.stream()
+            .filter(it -> it.kind() == CredentialKind.DEVICE && isUninformed(it, links))
+            .map(it -> new Device(it.user(), it.id(), it.note()))
+            .toList());
+  }
+
+  private static List<MirrorLink> carrying(List<MirrorLink> links, CredentialStatus credential) {
+    List<String> namespaces = credential.mirroredNamespaces().orElse(List.of());
+    return links.stream().filter(it -> namespaces.contains(it.namespace())).toList();
+  }
+
+  /// A client learns the partners with its first response, also when it joins.
+  private static boolean isUninformed(CredentialStatus device, List<MirrorLink> links) {
+    Instant contact = device.lastActive().orElse(device.created());
+    return carrying(links, device).stream().anyMatch(it -> contact.isBefore(it.status().paired()));
+  }
+}

@@ -1,0 +1,142 @@
+package io.skerry.testkit.mirror;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.testkit.support.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands that act on all links between two sites.
+@Tag("e2e")
+class SiteCommandsTest {
+  /// The administrator of one site. All share the machine that has the links' directories.
+  private record Administrator(CliRun cli, Path links) {
+    static Administrator of(TwoSites.Site site, Path root) throws IOException {
+      Path home = Files.createDirectory(root.resolve("home-" + site.name()));
+      return new Administrator(
+          CliRun.of(site.cluster(), home, List.of("admin")), root.resolve("links"));
+    }
+
+    /// Returns both output streams.
+    String run(int exitCode, String line) {
+      CliRun.Result result =
+          cli.run(List.of(("--as admin " + line).replace("DIR", "--dir " + links).split(" ")));
+      assertEquals(exitCode, result.exitCode(), line + ": " + result);
+      System.out.println("$ " + line + "\n" + result.out() + result.err());
+      return result.out() + result.err();
+    }
+
+    void expect(int exitCode, String line, String... texts) {
+      String output = run(exitCode, line);
+      for (String text : texts) {
+        assertTrue(output.contains(text), line + ": " + output);
+      }
+    }
+
+    void takeTokens(Administrator other, String operands) throws IOException {
+      Files.write(
+          cli.home().resolve("token"),
+          other
+              .run(0, "mirror token " + operands)
+              .lines()
+              .filter(it -> it.startsWith("skm1."))
+              .toList());
+    }
+
+    void write(String path, String text) throws IOException {
+      Files.writeString(cli.home().resolve("content"), text);
+      run(0, "put -f content " + path);
+    }
+  }
+
+  @Test
+  void aSiteFailsOverFailsBackAndIsReplaced(@TempDir Path root) throws IOException {
+    try (TwoSites sites = new TwoSites(root)) {
+      Administrator a = Administrator.of(sites.a(), root);
+      Administrator b = Administrator.of(sites.b(), root);
+      link(a, b);
+      failOver(a, b);
+      a.write("/one/file", "isolated");
+      b.expect(
+          0,
+          "mirror failback --all DIR",
+          "2 authorized here: run at a: skerry mirror failback --all");
+      a.expect(1, "put -f content /two/file", "frozen");
+      a.expect(0, "mirror failback --all DIR", "conflict copies: 0", "2 of 2 link(s) done");
+      assertEquals("isolated", a.run(0, "cat /one/file"));
+      b.expect(
+          1, "mirror switchover --all DIR", "run at a: skerry mirror switchover --all --to-peer");
+
+      a.run(0, "mirror pause two");
+      a.expect(
+          1,
+          "mirror switchover --all --to-peer DIR",
+          "1 of 2 link(s) done",
+          "two: the link is paused");
+      a.run(0, "mirror resume two");
+      a.expect(0, "mirror switchover --all --to-peer DIR", "2 of 2 link(s) done");
+      replace(sites, b, Administrator.of(sites.addEmptySite("c"), root));
+    }
+  }
+
+  private static void link(Administrator a, Administrator b) throws IOException {
+    for (String name : List.of("one", "two", "unlinked")) {
+      a.run(0, "namespace create " + name);
+      a.run(0, "namespace grant " + name + " everybody writer");
+    }
+    a.run(0, "user create carol");
+    a.write("/one/file", "first");
+    b.takeTokens(a, "one two");
+    b.run(0, "namespace create two");
+    b.write("/two/occupied", "");
+    b.expect(
+        1,
+        "mirror create --all --pull --token-file token DIR",
+        "/two is not empty",
+        "linked 1 of 2",
+        "only loopback addresses");
+    b.run(0, "rm /two/occupied");
+    b.run(0, "mirror create --all --pull --token-file token DIR");
+    b.run(0, "mirror run --once DIR");
+  }
+
+  private static void failOver(Administrator a, Administrator b) {
+    a.expect(1, "mirror failover --all --yes", "no replica");
+    a.expect(0, "mirror switchover --all --dry-run", "no link to b", "unlinked");
+    b.expect(
+        0,
+        "mirror failover --all --dry-run",
+        "one: /one would become the primary",
+        "backlog 0 files",
+        "namespace(s) of a have no link",
+        "works here: carol",
+        "  alice: ");
+    b.expect(1, "mirror failover --all", "--yes");
+    b.expect(0, "mirror failover --all --yes", "2 of 2 link(s) done");
+    b.expect(0, "mirror failover --all", "two: /two is already the primary");
+  }
+
+  private static void replace(TwoSites sites, Administrator b, Administrator c) throws IOException {
+    b.takeTokens(c, "one");
+    b.expect(1, "mirror create one --token-file token DIR", "if a is lost for good, add --replace");
+    b.run(0, "mirror run --once DIR");
+    b.expect(1, "mirror create one --replace --token-file token DIR", "still reaches a");
+    sites.a().admin().cluster().mirrors().revoke(sites.a().link("one").principal());
+    await().atMost(TwoSites.TIMEOUT).untilAsserted(() -> b.run(1, "mirror run one --once DIR"));
+    b.expect(
+        0,
+        "mirror create --all --replace --token-file token DIR",
+        "nothing freezes the replaced site a");
+    b.expect(1, "mirror switchover --all --to-peer DIR", "--partner c or a");
+    b.run(0, "mirror switchover --all --partner c --to-peer DIR");
+    assertEquals("isolated", c.run(0, "cat /one/file"));
+    c.write("/one/file", "at c");
+  }
+}
