@@ -1,10 +1,11 @@
 """Runs the clusters, writers and faults of the mirror check, and verifies the result.
 
-Usage: mirror-sites.py SKERRY WORK SEED SECONDS true|false one-way|two-way...
+Usage: mirror-sites.py SKERRY WORK SEED SECONDS true|false one-way|two-way|site...
 
 WORK/real holds the initial files. The fifth argument enables sabotage. The mirror service runs at site a.
 """
 import contextlib
+import copy
 import ctypes
 import errno
 import hashlib
@@ -12,6 +13,7 @@ import itertools
 import json
 import os
 import random
+import shutil
 import signal
 import stat
 import subprocess
@@ -78,13 +80,23 @@ class Site:
         self.command = *prefix, "env", f"SKERRY_DIR={work / name}", f"XDG_STATE_HOME={work}/state-{name}", launcher
         self.server = Process(f"server-{name}", *self.command, "server", "standalone", "--port", port).start("is ready")
 
-    def skerry(self, *arguments):
-        result = subprocess.run([*self.command, *arguments], capture_output=True, text=True, timeout=TIMEOUT)
+    def skerry(self, *arguments, input=""):
+        command = [*self.command, *arguments]
+        result = subprocess.run(command, input=input, capture_output=True, text=True, timeout=TIMEOUT)
         require(result.returncode == 0, f"{self.name}: {arguments[:3]} failed\n{result.stdout}{result.stderr}")
         return result.stdout
 
     def mirror(self, *arguments):
         return json.loads(self.skerry("mirror", *arguments, "--json"))
+
+    def add_user(self, name):
+        """Returns a copy of this site whose commands run on the device of a new user."""
+        self.skerry("user", "create", name)
+        device = copy.copy(self)
+        device.name = name
+        device.command = "env", f"SKERRY_CONFIG={work}/{name}.yaml", f"XDG_STATE_HOME={work}/state-{name}", launcher
+        device.skerry("join", "-", input=self.skerry("token", "create", "user", name))
+        return device
 
     def mount(self, namespace):
         root = work / f"{namespace}-{self.name}"
@@ -294,8 +306,8 @@ def copy_initial_files(at_a, at_b):
     os.link(at_a / "sparse", at_a / "hard")
     os.symlink("nowhere", at_a / "soft")
     os.setxattr(at_a / "sparse", "user.color", b"blue")
-    # The same names get different IDs.
-    for site, users in (a, ["carol", "dave"]), (b, ["dave", "carol"]):
+    # The link must give carol another ID at b.
+    for site, users in (a, ["carol", "dave"]), (b, ["erin"]):
         for user in users:
             site.skerry("user", "create", user)
     a.skerry("setfacl", "-m", "u:dave:r,u:admin:r", "/one/sparse")
@@ -312,14 +324,14 @@ def copy_initial_files(at_a, at_b):
     print("initial copy: service killed, then completed")
 
 
-def switch_over(writer, site, root):
+def switch_over(writer, primary, root):
     first = len(writer.ledger)
     with writer.running():
-        site.mirror("switchover", "one")
+        primary.mirror("switchover", "one", "--to-peer")
     require(writer.roots[0] == root, "the old primary is still writable")
     writer.verify(root)
     pause = max(later[0] - earlier[0] for earlier, later in itertools.pairwise(writer.ledger[first:]))
-    print(f"switchover to {site.name}: nothing lost, writes paused for {pause:.1f} s")
+    print(f"switchover from {primary.name}: nothing lost, writes paused for {pause:.1f} s")
 
 
 def fail_over(writer, at_b):
@@ -347,18 +359,20 @@ def fail_over(writer, at_b):
 
 
 def fail_back(writer, at_a, last):
-    stranded = set(last.values()) - set(writer.files.values())
+    base = set(writer.files.values())
+    stranded = set(last.values()) - base
     with writer.running():
         a.server.start("is ready")
         service.start()
         wait_for("the old primary to freeze", lambda: a.mirror("status", "one")[0]["config"]["role"] == "frozen", 1)
         require(not is_writable(at_a), "the old primary is still writable")
-    b.mirror("failback", "one")
-    found = contents(at_a / writer.directory)
-    require_equal(writer.files, {name: found.get(name) for name in writer.files}, "the changes at b after failback")
-    copies = {content for name, content in found.items() if name not in writer.files}
-    require(stranded <= copies, f"failback lost {[name for name in last if last[name] in stranded - copies]}")
-    require(copies <= set(last.values()), "failback produced contents that the old primary did not have")
+    require(b.mirror("failback", "one")["state"] == "waiting", "one administrator was enough for a failback")
+    a.mirror("failback", "one")
+    found = set(contents(at_a / writer.directory).values())
+    from_a, from_b = set(last.values()), set(writer.files.values())
+    require(from_b - (base - from_a) <= found, "failback lost contents of b that a had not replaced")
+    require(stranded <= found, f"failback lost {[name for name in last if last[name] in stranded - found]}")
+    require(found <= from_a | from_b, "failback produced contents that neither site had")
     print(f"failback: all changes at b and the {len(stranded)} contents that only a had are present")
 
 
@@ -372,8 +386,8 @@ def one_way():
     await_recovery_point(at_a)
     writer.verify(at_b)
     print(f"the replica has all {len(writer.ledger) - 1} changes")
-    switch_over(writer, b, at_b)
-    switch_over(writer, a, at_a)
+    switch_over(writer, a, at_b)
+    switch_over(writer, b, at_a)
     fail_back(writer, at_a, fail_over(writer, at_b))
     await_recovery_point(at_a)
     require(not is_writable(at_b), "both sides are writable")
@@ -435,6 +449,127 @@ def finish(name, at_a, at_b):
     print(f"{name}-way: both sites hold the same {len(tree)} entries, and mirror verify agrees")
 
 
+def active_service():
+    return b.mirror("status", "team")[0]["status"]["service"]
+
+
+def await_copy(user, namespace):
+    now = time.time()
+    user.skerry("put", "-", f"/{namespace}/marker-{now}")
+    wait_for("a recovery point", lambda: recovery_time(b.mirror("status", namespace)[0]) >= now, 1)
+
+
+def link_site():
+    """Returns the device of an ordinary user, who joined before the links existed."""
+    alice = a.add_user("alice")
+    for name in "team", "notes":
+        a.skerry("namespace", "create", name)
+        a.skerry("namespace", "grant", name, "everybody", "writer")
+        a.skerry("chmod", "777", f"/{name}")
+    a.skerry("mirror", "create", "--all", "--token", "-", input=b.skerry("mirror", "token", "team", "notes"))
+    return alice
+
+
+def use_standby(writer):
+    """Returns the standby, which has taken over from the service."""
+    shutil.copytree(work / "state-a/skerry/mirror", work / "standby")
+    service.start()
+    wait_for("the service", lambda: recovery_time(b.mirror("status", "team")[0]), 1)
+    standby = Process("standby", *a.command, "mirror", "run", "--dir", work / "standby").start("standing by")
+    with writer.running():
+        require("standby" not in active_service(), "the standby interrupted the service")
+        service.kill()
+        killed = time.time()
+        wait_for("the standby", lambda: recovery_time(b.mirror("status", "team")[0]) >= killed, 1)
+        print(f"standby: a new recovery point {time.time() - killed:.0f} s after the service was killed")
+        service.start("standing by")
+    require("standby" in active_service(), "the service interrupted the standby")
+    service.kill()
+    return standby
+
+
+def copy_locked_snapshot(writer):
+    a.skerry("snapshot", "create", "team", "release")
+    expected = writer.files
+    a.skerry("snapshot", "lock", "team", "release", "--until", "1d")
+
+    def is_copied():
+        listed = json.loads(b.skerry("snapshot", "list", "team", "--json"))
+        return any(it["name"] == "release" and it["lockedUntil"] for it in listed)
+
+    with writer.running():
+        wait_for("the locked snapshot", is_copied, 1)
+    b.skerry("get", "-r", f"/team/.snapshots/release/{writer.directory}", work / "release")
+    require_equal(expected, contents(work / "release"), "the copied snapshot")
+
+
+def lose_site(alice, mount):
+    """Loses site a with changes that only it and alice's folder have. Returns the folder's contents."""
+    folder = work / "folder"
+    folder.mkdir()
+    for name in "edited", "deleted", *map(str, range(10)):
+        save(folder / name, name.encode())
+    alice.skerry("sync", folder, "/notes/folder")
+    await_copy(alice, "notes")
+    with partition():
+        save(folder / "edited", b"after the recovery point")
+        (folder / "deleted").unlink()
+        alice.skerry("sync", folder, "/notes/folder")
+        alice.skerry("put", "-", "/notes/isolated", input="only at a")
+        a.server.kill()
+    stranded = b.mirror("failover", "--all", "--dry-run")["stranded"]
+    require("alice" not in json.dumps(stranded), f"the dry run says that alice cannot connect: {stranded}")
+    b.mirror("failover", "--all", "--yes")
+    promoted = time.monotonic()
+
+    def is_written():
+        with contextlib.suppress(OSError):
+            save(mount / "after-failover", b"")
+            return True
+
+    wait_for("the mount to follow", is_written)
+    delay = time.monotonic() - promoted
+    require(delay <= 15, f"the mount wrote only {delay:.1f} s after the failover")
+    print(f"failover: the mount wrote at b after {delay:.1f} s")
+    expected = contents(folder)
+    alice.skerry("sync", folder, "/notes/folder")
+    require_equal(expected, contents(folder), "the folder after the failover")
+    require_notes(b, expected, "after-failover")
+    return expected
+
+
+def require_notes(site, expected, label):
+    site.skerry("get", "-r", "/notes/folder", work / label)
+    require_equal(expected, contents(work / label), f"the folder at {site.name}, {label}")
+
+
+def whole_site():
+    alice = link_site()
+    mount = alice.mount("team")
+    writer = Writer("live", mount)
+    standby = use_standby(writer)
+    copy_locked_snapshot(writer)
+    for primary in a, b:
+        with writer.running():
+            primary.mirror("switchover", "--all", "--to-peer")
+        writer.verify(mount)
+    print(f"switchovers: one mount followed both, and kept all {len(writer.ledger) - 1} changes")
+    await_copy(alice, "team")
+    expected = lose_site(alice, mount)
+    with writer.running():
+        a.server.start("is ready")
+        for site in a, b:
+            site.mirror("failback", "--all")
+    writer.tamper()
+    require(a.mirror("status", "team")[0]["config"]["role"] == "primary", "a is not the primary again")
+    a.skerry("get", "-r", f"/team/{writer.directory}", work / "returned")
+    require_equal(writer.files, contents(work / "returned"), "site a and the ledger")
+    require_notes(a, expected, "after-failback")
+    require(alice.skerry("cat", "/notes/isolated") == "only at a", "a file that only a had lost its name")
+    standby.kill(signal.SIGTERM)
+    print("failback: every change is at a under its own name, and nothing has a conflict name")
+
+
 os.umask(0o022)
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
 with cleanup:
@@ -443,4 +578,4 @@ with cleanup:
     a, b = Site("a", "9400"), Site("b", "9500", "nsenter", "--net", f"--target={link.process.pid}")
     service = Process("service", *a.command, "mirror", "run")
     for part in sys.argv[6:]:
-        {"one-way": one_way, "two-way": two_way}[part]()
+        {"one-way": one_way, "two-way": two_way, "site": whole_site}[part]()

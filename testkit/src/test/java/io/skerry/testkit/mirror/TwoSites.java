@@ -97,7 +97,7 @@ public final class TwoSites implements AutoCloseable {
         from.admin(),
         directory.resolve("links-" + from.name() + '-' + to.name()),
         new MirrorPairing.Request(
-            namespace, token, Optional.empty(), mode, Optional.empty(), false, merge));
+            namespace, token, Optional.empty(), mode, Optional.empty(), false, merge, false));
   }
 
   /// Runs one complete round of a link whose service is not running.
