@@ -23,12 +23,13 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.support.CliRun;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.mount.MountProcess;
+import io.skerry.testkit.support.CliRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ class FollowTest {
 
   @Test
   void writesContinueThroughASwitchoverAndBackButOpenHandlesFail() throws Exception {
-    Path link = sites.mirror("busy");
+    Path link = mirror("busy");
     TwoSites.runOnce(link);
     try (Skerry alice = Skerry.connect(config("alice").withMetadataCacheBytes(1 << 20));
         Skerry bob = Skerry.connect(config("bob"));
@@ -119,7 +120,7 @@ class FollowTest {
 
   @Test
   void userWhomThePartnerDoesNotAcceptStaysWithTheReplica() throws Exception {
-    Path link = sites.mirror("late");
+    Path link = mirror("late");
     TwoSites.at(sites.a(), link).switchover();
     CliRun carol = new CliRun(home);
     Duration ttl = TwoSites.TIMEOUT;
@@ -132,7 +133,7 @@ class FollowTest {
 
   @Test
   void devicesAndTokensSurviveTheLossOfTheirClusterAndNeverGoBack() throws Exception {
-    Path link = sites.mirror("lost");
+    Path link = mirror("lost");
     CliRun bob = new CliRun(home.resolve("bob"));
     Duration ttl = Duration.ofHours(1);
     bob.succeed("join", sites.a().admin().cluster().invite("bob", List.of(), ttl).token());
@@ -178,7 +179,7 @@ class FollowTest {
 
   @Test
   void mountKeepsItsWorkingDirectoryAndReportsOpenFiles() throws Exception {
-    Path link = sites.mirror("mounted");
+    Path link = mirror("mounted");
     CliRun alice = CliRun.of(sites.a().cluster(), home, List.of("alice"));
     String script =
         """
@@ -209,6 +210,12 @@ class FollowTest {
   private static boolean hasMoved(MountProcess mount) {
     return mount.dir().resolve("d").toFile().exists()
         && mount.log().contains("continuing at site b");
+  }
+
+  private static Path mirror(String namespace) throws IOException {
+    MirrorPairing.createNamespaceIfMissing(sites.a().admin().cluster(), namespace);
+    sites.a().admin().cluster().grantRole(namespace, "everybody", NamespaceRole.WRITER);
+    return sites.mirror(namespace);
   }
 
   private static void restart(LocalCluster cluster) {

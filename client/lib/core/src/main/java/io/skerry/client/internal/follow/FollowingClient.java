@@ -6,6 +6,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Diagnostics;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.internal.admin.Diagnoser;
+import io.skerry.client.internal.location.KnownLocations;
 import io.skerry.client.internal.rpc.RouteGuard;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
@@ -16,21 +17,20 @@ import java.util.function.Function;
 /// A user's client. It has a connection to the user's home cluster, and one to each partner to
 /// which a namespace has moved (ADR 0053).
 public final class FollowingClient implements Skerry {
+  private static final Instant NEVER = Instant.parse("9999-01-01T00:00:00Z");
+
+  private final boolean device;
   private final SiteTracker tracker;
   private final FileSystem files;
   private final ClusterAdmin cluster;
 
   /// @param home connects to the configured cluster
   public FollowingClient(ClientConfig config, Function<RouteGuard, SiteConnection> home) {
+    device = config.login().isEmpty();
     tracker = new SiteTracker(config);
     tracker.start(home);
     files = RoutingProxy.of(FileSystem.class, tracker, Skerry::files);
     cluster = RoutingProxy.of(ClusterAdmin.class, tracker, Skerry::cluster);
-  }
-
-  /// Returns the connection to the configured cluster.
-  public SiteConnection home() {
-    return tracker.home();
   }
 
   private SiteConnection current() {
@@ -54,7 +54,14 @@ public final class FollowingClient implements Skerry {
 
   @Override
   public Instant credentialsExpireAt() {
-    return current().credentialsExpireAt();
+    KnownLocations known = tracker.known();
+    // Partners accept a device's key whatever its certificate says, and a lost home renews none.
+    boolean homeIsGone =
+        !known.accountCluster().equals(known.home())
+            && (known.homeSilent()
+                || known.routes().values().stream()
+                    .noneMatch(it -> it.clusters().contains(known.home())));
+    return device && homeIsGone ? NEVER : tracker.home().credentialsExpireAt();
   }
 
   @Override

@@ -48,7 +48,12 @@ final class SiteTracker implements AutoCloseable {
   /// An idle client notices a handover after this time, and stops serving cached metadata.
   private static final Duration PING_INTERVAL = Duration.ofSeconds(4);
 
-  private static final Duration SILENT_HOME_INTERVAL = Duration.ofSeconds(30);
+  /// How often a silent home is asked, and the partners of a primary that responds. Such a primary
+  /// may not know that it was superseded.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+
+  /// Most commands end before their first such check.
+  private static final long FIRST_CHECK_MILLIS = 5_000;
 
   private final ClientConfig config;
   private final Optional<LocationFile> file;
@@ -321,7 +326,23 @@ final class SiteTracker implements AutoCloseable {
         monitoring = true;
         var unused =
             timer.scheduleWithFixedDelay(this::monitor, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var alsoUnused =
+            timer.scheduleWithFixedDelay(
+                this::check, FIRST_CHECK_MILLIS, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
+    }
+  }
+
+  private void check() {
+    for (Route route : known.routes().values()) {
+      if (route.standing() == Route.Standing.PRIMARY) {
+        route.clusters().stream()
+            .filter(it -> !it.equals(route.cluster()))
+            .forEach(it -> poll(site(it), SEARCH_INTERVAL));
+      }
+    }
+    if (known.homeSilent()) {
+      poll(home, SEARCH_INTERVAL);
     }
   }
 
@@ -341,9 +362,6 @@ final class SiteTracker implements AutoCloseable {
       if (site.hasNews()) {
         poll(site, SEARCH_INTERVAL);
       }
-    }
-    if (known.homeSilent()) {
-      poll(home, SILENT_HOME_INTERVAL);
     }
   }
 
