@@ -24,10 +24,10 @@ final class Site implements RouteGuard {
   /// Limits a login or a request that only serves to find a primary.
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// A cluster is suspected for this long after a stalled call, unless it responds.
+  /// The partners of a cluster are asked for this long after a call to it has stalled.
   private static final Duration SUSPICION = Duration.ofSeconds(8);
 
-  /// A cluster that responds to other calls is not suspected.
+  /// A stalled call does not make a cluster silent if another was answered within this time.
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(10);
@@ -171,6 +171,9 @@ final class Site implements RouteGuard {
       respondedNanos = System.nanoTime();
       return reply;
     } catch (CallFailedException e) {
+      if (e.isTimeout()) {
+        stalledNanos = System.nanoTime();
+      }
       throw e.withoutPath();
     }
   }
