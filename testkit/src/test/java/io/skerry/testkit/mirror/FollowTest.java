@@ -153,7 +153,7 @@ class FollowTest {
       TwoSites.at(sites.b(), link).failover(false);
       waiting.get(15, TimeUnit.SECONDS);
       bob.succeed("mkdir", "/lost/by-command");
-      assertTrue(bob.succeed("whoami").contains("bob"));
+      assertTrue(bob.succeed("user", "show").contains("bob"));
       assertTrue(bob.succeed("ls", "/").contains("lost"));
       create(tokenConfig(token), "/lost/by-token/later");
       assertEquals(4, atB().list("/lost").toList().size());
