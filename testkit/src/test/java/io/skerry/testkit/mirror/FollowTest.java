@@ -16,11 +16,14 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
+import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.Identity;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.TokenAccess;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.NamespaceSite;
+import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
@@ -30,11 +33,17 @@ import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.mount.MountProcess;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,9 +146,10 @@ class FollowTest {
     CliRun bob = new CliRun(home.resolve("bob"));
     Duration ttl = Duration.ofHours(1);
     bob.succeed("join", sites.a().admin().cluster().invite("bob", List.of(), ttl).token());
-    ClientConfig off = config("alice").withLocationFile(home.resolve("off"));
+    IdentityFiles off = IdentityFiles.in(sites.a().cluster().identity("alice"));
+    Path offLocations = home.resolve("certificate.pem.locations");
     String token = sites.a().admin().cluster().createAccessToken("bob", "", ttl).text();
-    create(off, "/lost/by-device");
+    create(config("alice").withLocationFile(offLocations), "/lost/by-device");
     create(tokenConfig(token), "/lost/by-token");
     TwoSites.runOnce(link);
 
@@ -153,7 +163,7 @@ class FollowTest {
       TwoSites.at(sites.b(), link).failover(false);
       waiting.get(15, TimeUnit.SECONDS);
       bob.succeed("mkdir", "/lost/by-command");
-      assertTrue(bob.succeed("user", "show").contains("bob"));
+      assertTrue(bob.succeed("user", "show", "bob").contains("bob"));
       assertTrue(bob.succeed("ls", "/").contains("lost"));
       create(tokenConfig(token), "/lost/by-token/later");
       assertEquals(4, atB().list("/lost").toList().size());
@@ -162,19 +172,32 @@ class FollowTest {
     }
     bob.succeed("mkdir", "/lost/a-is-back");
     assertTrue(atB().exists("/lost/a-is-back"));
+    followTwoHops(expired(off), "lost");
+  }
 
-    // The device that was off knows only a and b, and a knows of no handover.
+  /// @param off knows only the sites a and b, and a knows of no handover
+  private static void followTwoHops(ClientConfig off, String namespace) throws IOException {
     Site third = sites.addEmptySite("a2");
-    sites.b().admin().cluster().mirrors().delete("lost", sites.b().link("lost").id());
-    Path onward = sites.pair(sites.b(), third, "lost", MirrorPairing.Mode.PUSH).directory().path();
-    TwoSites.at(sites.b(), onward).switchover();
-    sites.a().cluster().killAll();
-    try {
-      create(off, "/lost/two-hops");
-      assertTrue(third.admin().files().exists("/lost/two-hops"));
-    } finally {
-      restart(sites.a().cluster());
-    }
+    sites.b().admin().cluster().mirrors().delete(namespace, sites.b().link(namespace).id());
+    var onward = sites.pair(sites.b(), third, namespace, MirrorPairing.Mode.PUSH);
+    TwoSites.at(sites.b(), onward.directory().path()).switchover();
+    create(off, "/" + namespace + "/two-hops");
+    assertTrue(third.admin().files().exists("/" + namespace + "/two-hops"));
+  }
+
+  /// Returns the configuration of a device with a certificate that its cluster rejects.
+  private ClientConfig expired(IdentityFiles device) throws Exception {
+    X509Certificate valid = device.read().chain().getFirst();
+    PeerIdentity name = PeerIdentity.of(valid).orElseThrow();
+    Instant issued = Instant.now().minus(Duration.ofDays(100));
+    var issuance = CertificateAuthority.Issuance.renewable(issued, PeerIdentity.credential(valid));
+    X509Certificate expired =
+        CertificateAuthority.create(name.cluster(), issued)
+            .issue(name, valid.getPublicKey(), List.of(), issuance);
+    Path file = Files.writeString(home.resolve("certificate.pem"), Pem.encode(List.of(expired)));
+    MutualTls tls = new Identity(file, device.key(), device.ca()).load();
+    return ClientConfig.of(name.cluster(), sites.a().cluster().metadataServers(), tls)
+        .withIdentityFiles(new IdentityFiles(file, device.key(), device.ca()));
   }
 
   @Test
