@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.ConsoleGateway;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialStatus;
@@ -17,25 +18,31 @@ import io.skerry.client.auth.JoinKey;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.auth.Login;
 import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.client.spi.Scopes;
 import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.provision.join.GatewayIdentity;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.s3.TestGateway;
+import io.skerry.testkit.security.TestIssuer;
+import io.skerry.testkit.signon.MockProvider;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -155,6 +162,76 @@ class P5PartnerCredentialTest {
       put(s3, bucket, "new");
       put(s3, TestGateway.newBucket(s3), "new");
     }
+  }
+
+  @Test
+  void providerAccountKeepsItsSessionLinkAndBindingAndSignsInAtThePartner(@TempDir Path pod)
+      throws Exception {
+    try (MockProvider provider = new MockProvider();
+        Skerry consoleA = console(sites.a());
+        Skerry consoleB = console(sites.b())) {
+      ConsoleGateway atA = consoleA.files().extension(ConsoleGateway.class);
+      ConsoleGateway atB = consoleB.files().extension(ConsoleGateway.class);
+      atA.register("https://a.example");
+      provider.configure(admin(sites.a()));
+      provider.setPerson("erin", "staff");
+      String session = signIn(provider, atA, "erin");
+      Path link = mirror("photos");
+      String url;
+      try (Skerry erin = atA.connect(session).client()) {
+        erin.files().createDirectory("/photos/trip", 0755);
+        url =
+            erin.files()
+                .shares()
+                .createLink("/photos/trip", TIMEOUT.multipliedBy(10), "", "")
+                .url();
+      }
+      TestIssuer issuer = new TestIssuer();
+      String address =
+          issuer.bind(admin(sites.a()), "erin", TokenScope.FULL).workload().orElseThrow().address();
+      Path token = Files.writeString(pod.resolve("token"), issuer.token());
+      TwoSites.runOnce(link);
+      assertFalse(warnsAboutProvider(sites.b()));
+      TwoSites.at(sites.b(), link).failover(false);
+      assertTrue(warnsAboutProvider(sites.b()));
+
+      ConsoleGateway.OpenLink shared = atB.openLink(url.substring(url.lastIndexOf('/') + 1));
+      try (Skerry visitor = shared.client();
+          Skerry erin = atB.connect(session).client();
+          Skerry job = connect(WorkloadLogin.login(address, token, site(sites.b()), TIMEOUT))) {
+        erin.files().createDirectory("/photos/trip/monday", 0755);
+        job.files().createDirectory("/photos/trip/tuesday", 0755);
+        assertTrue(visitor.files().stat(shared.path() + "/tuesday").isDirectory());
+      }
+      provider.configure(admin(sites.b()));
+      try (Skerry erin = atB.connect(signIn(provider, atB, "erin")).client()) {
+        assertEquals("erin", erin.cluster().whoAmI().name());
+        assertTrue(erin.files().stat("/photos/trip").isDirectory());
+        assertFails(ErrorCode.PERMISSION_DENIED, () -> erin.files().stat("/own"));
+      }
+      assertFalse(warnsAboutProvider(sites.b()));
+      admin(sites.a()).deleteUser("erin");
+      admin(sites.b()).deleteUser("erin");
+    }
+  }
+
+  private static boolean warnsAboutProvider(Site site) throws IOException {
+    return admin(site).health().warnings().stream()
+        .anyMatch(it -> it.code() == NoticeCode.PROVIDER_ACCOUNTS_UNCONFIRMED);
+  }
+
+  private static Skerry console(Site site) throws IOException {
+    return Skerry.connect(
+        GatewayIdentity.obtain(
+            site.cluster().config("admin", "a"), site.cluster().identity("console")));
+  }
+
+  private static String signIn(MockProvider provider, ConsoleGateway console, String person)
+      throws IOException {
+    String redirect = "https://files.example/login/callback";
+    ConsoleGateway.Authorization start = console.beginSignIn(redirect).orElseThrow();
+    return console.finishSignIn(
+        redirect, provider.code(start.url(), person), start.verifier(), "test");
   }
 
   private static void put(S3Client s3, String bucket, String name) {

@@ -104,9 +104,9 @@ public final class Permissions {
       return NamespaceRole.OWNER;
     }
     Roles roles = namespace.roles();
+    // Mirror links merge the first administrators, so uid 0 is at home everywhere.
     NamespaceRole role =
-        roles
-            .defaultRoleAt(caller.homes())
+        (caller.uid() == 0 ? roles.defaultRole() : roles.defaultRoleAt(caller.homes()))
             .max(roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE));
     for (Map.Entry<Integer, NamespaceRole> group : roles.groups().entrySet()) {
       role = caller.isInGroup(group.getKey()) ? role.max(group.getValue()) : role;

@@ -13,12 +13,14 @@ import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.identity.CredentialImportPlanner.Holder;
 import io.skerry.metadata.command.identity.CredentialImportPlanner.Link;
 import io.skerry.metadata.command.identity.CredentialImportPlanner.ProviderClaim;
+import io.skerry.metadata.command.keys.RetireCa;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount.Standing;
 import io.skerry.metadata.model.account.User;
@@ -27,9 +29,11 @@ import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
@@ -59,7 +63,10 @@ class P5CredentialImportTest {
 
   @BeforeEach
   void bootstrap() {
-    List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
+    List<Secret> secrets =
+        List.of(
+            new Secret(Secret.Kind.MAC, 1, new byte[40]),
+            new Secret(Secret.Kind.CA_CERTIFICATE, 1, new byte[] {1}));
     run(new Bootstrap("b", 7, FormatLevel.NEWEST, 1, secrets, "admin", ""));
     run(new CreateUser(ADMIN, "alice", 0, List.of()));
     for (String name : List.of("data", "s3")) {
@@ -106,6 +113,13 @@ class P5CredentialImportTest {
     assertTrue(snapshot().isCredentialRevoked(token.id()));
     apply(from("a", "s3"), offer(token));
     assertEquals(Set.of(), namespaces(token));
+  }
+
+  @Test
+  void importedTokenSurvivesTheRetirementOfThisClustersCa() {
+    apply(from("a", "data"), offer(token));
+    run(new RetireCa(new Secret(Secret.Kind.CA_CERTIFICATE, 1, new byte[] {2}), now));
+    assertEquals(Set.of(id("data")), namespaces(token));
   }
 
   @Test
@@ -211,6 +225,28 @@ class P5CredentialImportTest {
     assertEquals(Set.of(id("data")), namespaces(session));
     assertFalse(isSuspended(now));
     assertEquals(1, user("alice").groups().size());
+  }
+
+  @Test
+  void adoptionNeedsTheProviderAndLiftsTheLimit() {
+    apply(
+        from("a", "data"),
+        holder("alice", List.of(laptop), Set.of(), standing(Standing.ADMITTED).provider()));
+    int uid = user("alice").uid();
+    var account = LinkedAccount.reserved(uid, List.of(new AccountKey(false, "a", uid)));
+    root.commit(root.appliedIndex() + 1, List.of(new Change.Put(account)));
+    var adopt = new AdoptAccounts(now, Set.of("a"), List.of(account.key()));
+    assertInstanceOf(
+        Outcome.Rejected.class,
+        new Batch(root).execute(new Submission(ADMIN, Optional.empty(), adopt)));
+
+    configureProvider();
+    run(adopt);
+    assertTrue(root.get(laptop.key()).orElseThrow().origin().covers(id("s3")));
+    assertFalse(isSuspended(now));
+    assertTrue(isSuspended(now + YEAR));
+    apply(from("c", "data"));
+    assertTrue(root.get(laptop.key()).isPresent(), "no later partner withdraws it");
   }
 
   private void configureProvider() {

@@ -2,6 +2,8 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.ProviderAccount;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +33,19 @@ final class MirrorAdopt extends Subcommand {
         context(),
         cluster -> {
           List<String> users = cluster.mirroredAccess().adoptAccounts(site);
+          for (UserAccount user : cluster.users()) {
+            user.provider()
+                .filter(it -> !it.renewing() && users.contains(user.name()))
+                .flatMap(ProviderAccount::validUntil)
+                .ifPresent(
+                    it ->
+                        terminal()
+                            .error(
+                                "warning: "
+                                    + user.name()
+                                    + " must sign in at this site's console before "
+                                    + it));
+          }
           printLine(
               json
                   ? Json.text(new Result(users))
