@@ -3,6 +3,7 @@ package io.skerry.testkit.mirror;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,8 +16,6 @@ import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorService;
 import io.skerry.mirror.MirrorService.Exit;
-import io.skerry.proto.settings.NamespaceSetting;
-import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Role;
@@ -117,27 +116,28 @@ class MirrorServiceTest extends TwoNamespaces {
   }
 
   @Test
-  void fullTargetFailsOverToItsRecoveryPointAndFailbackKeepsBothSidesWrites() throws Exception {
-    pair(Mode.PUSH);
+  void failoverUndoesAnIncompleteRoundAndFailbackKeepsBothSidesWrites() throws Exception {
+    pair(Mode.PUSH, new Settings(1, false, Duration.ZERO, 1_000, Map.of()));
     assertRefused("no recovery point", () -> at(second).failover(false));
     assertRefused("already the primary", () -> at(first).failover(false));
     runOnce();
     Instant point = row(second).recoveryPoint().orElseThrow().sourceTime();
-    limitTarget(3);
+    Contents.write(files, a + "slow", Contents.of(1, 1 << 20));
     files.delete(a + "file");
     for (String name : List.of("w", "x", "y", "z")) {
       write(a + name, name);
     }
     start();
-    eventually(() -> report(first).error().contains("full") && !files.exists(b + "file"));
+    eventually(() -> !names(b).equals(List.of("file")));
 
     MirrorOperations.Failover failover = at(second).failover(false);
 
     assertEquals(Optional.of(point), failover.recoveryPoint());
     assertEquals(List.of("file"), names(b));
-    assertFalse(names(b + ".snapshots/" + failover.safetySnapshot().orElseThrow()).isEmpty());
+    assertNotEquals(
+        List.of("file"), names(b + ".snapshots/" + failover.safetySnapshot().orElseThrow()));
     assertFalse(at(second).failover(false).changed());
-    limitTarget(100);
+    at(second).configure(_ -> Settings.DEFAULT);
     edit(b + "file", "after the failover");
     eventually(() -> row(first).role() == Role.FROZEN);
     assertFalse(at(first).failback().complete());
@@ -148,7 +148,7 @@ class MirrorServiceTest extends TwoNamespaces {
     assertTrue(at(second).failback().complete());
     assertRoles(Role.PRIMARY, Role.REPLICA);
     assertEquals("alice 644 after the failover", show(a + "file"));
-    assertEquals(5, names(a).size());
+    assertEquals(List.of("file", "slow", "w", "x", "y", "z"), names(a));
     assertEquals(0, at(first).verify().divergent());
   }
 
@@ -157,16 +157,15 @@ class MirrorServiceTest extends TwoNamespaces {
     pair(Mode.PUSH);
     runOnce();
     write(a + "late", "two");
-    limitTarget(1);
+    rollBackSource();
     freeze();
-    assertRefused("full", () -> at(first).switchover());
+    assertRefused("rolled back", () -> at(first).switchover());
     assertRoles(Role.PRIMARY, Role.REPLICA);
 
     freeze();
     assertEquals(Optional.empty(), at(first).failover(false).recoveryPoint());
     assertRoles(Role.PRIMARY, Role.REPLICA);
 
-    limitTarget(100);
     freeze();
     at(first).switchover();
     assertRoles(Role.REPLICA, Role.PRIMARY);
@@ -177,14 +176,7 @@ class MirrorServiceTest extends TwoNamespaces {
   void sourceThatWasRolledBackOverwritesTheReplicaOnlyWhenForced() throws Exception {
     pair(Mode.PUSH);
     runOnce();
-    // The replica has received a round that the source no longer knows.
-    mirrors.acquire(second.namespace(), id);
-    write(b + "newer", "two");
-    MirrorRecoveryPoint old = row(second).recoveryPoint().orElseThrow();
-    MirrorRecoveryPoint lost =
-        new MirrorRecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
-    mirrors.commitRecoveryPoint(second.namespace(), id, lost, Set.of());
-
+    MirrorRecoveryPoint lost = rollBackSource();
     assertRefused("failover --force", this::runOnce);
     assertTrue(report(second).error().contains("rolled back"));
     assertEquals(List.of("file", "newer"), names(b));
@@ -384,11 +376,14 @@ class MirrorServiceTest extends TwoNamespaces {
     mirrors.update(row(first).withFrozen(FreezeReason.SWITCHOVER));
   }
 
-  private void limitTarget(long inodes) throws IOException {
-    admin
-        .cluster()
-        .updateNamespace(
-            second.namespace(), NamespaceSettings.of(NamespaceSetting.QUOTA_INODES, inodes));
+  /// Gives the replica a round that the source no longer knows, and returns its recovery point.
+  private MirrorRecoveryPoint rollBackSource() throws IOException {
+    mirrors.acquire(second.namespace(), id);
+    write(b + "newer", "two");
+    MirrorRecoveryPoint old = row(second).recoveryPoint().orElseThrow();
+    var lost = new MirrorRecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
+    mirrors.commitRecoveryPoint(second.namespace(), id, lost, Set.of());
+    return lost;
   }
 
   private void write(String path, String text) throws IOException {

@@ -29,7 +29,6 @@ class SiteCommandsTest {
       CliRun.Result result =
           cli.run(List.of(("--as admin " + line).replace("DIR", "--dir " + links).split(" ")));
       assertEquals(exitCode, result.exitCode(), line + ": " + result);
-      System.out.println("$ " + line + "\n" + result.out() + result.err());
       return result.out() + result.err();
     }
 

@@ -44,8 +44,15 @@ public record Stranded(List<String> users, List<Device> devices) {
         cluster.namespaces().stream()
             .filter(it -> links.stream().anyMatch(link -> link.namespace().equals(it.name())))
             .toList();
+    List<UserAccount> users = cluster.users();
+    // The first administrator uses each site's own credentials.
+    Set<String> administrators =
+        users.stream()
+            .filter(it -> it.uid() == 0)
+            .map(UserAccount::name)
+            .collect(Collectors.toSet());
     return new Stranded(
-        cluster.users().stream()
+        users.stream()
             .filter(it -> it.homeSite().isPresent() && it.revokedAt().isEmpty())
             .filter(it -> !connected.contains(it.name()))
             .filter(it -> namespaces.stream().anyMatch(ns -> ns.roleOf(it) != NamespaceRole.NONE))
@@ -53,6 +60,7 @@ public record Stranded(List<String> users, List<Device> devices) {
             .toList(),
         credentials.stream()
             .filter(it -> it.kind() == CredentialKind.DEVICE && isUninformed(it, links))
+            .filter(it -> !administrators.contains(it.user()))
             .map(it -> new Device(it.user(), it.id(), it.note()))
             .toList());
   }

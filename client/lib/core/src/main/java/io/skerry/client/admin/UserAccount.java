@@ -46,9 +46,9 @@ public record UserAccount(
     return group.equals(groupName) || groups.contains(groupName);
   }
 
-  /// Returns whether `everybody`, `user:NAME` or `group:NAME` includes this user.
+  /// Returns whether `everybody`, `everybody@SITE`, `user:NAME` or `group:NAME` includes this user.
   public boolean isIncludedIn(String grantee) {
-    return grantee.equals("everybody")
+    return grantee.equals(homeSite.map("everybody@"::concat).orElse("everybody"))
         || grantee.equals("user:" + name)
         || (grantee.startsWith("group:") && isMemberOf(grantee.substring("group:".length())));
   }
