@@ -47,6 +47,7 @@ final class RoleMethods {
               methods("Attribute", "SetExtendedAttribute RemoveExtendedAttribute SetAcl"),
               methods("Snapshot", "CreateSnapshot ListSnapshots"),
               methods("Snapshot", "DiffSnapshots CompareExtents"),
+              methods("Version", "ListVersions"),
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
               methods("Access", "ExportAccess ImportAccess ListAccountIds ListAccessNotices"),
               methods("Mirror", "AcquireMirror ReportMirror"),
