@@ -78,6 +78,7 @@ class P5MirrorIdentityTest {
           "ListNamespaces",
           "ListUsers",
           "ListGroups",
+          "LocateNamespaces",
           "RenewCertificate",
           "RevokeMirrorIdentity",
           "EndMirrorPairing",
