@@ -91,6 +91,7 @@ class MirroredAccountsTest {
     Path link = paired.directory().path();
     assertTrue(
         paired.notices().toString().contains("user trudy of a is trudy.a"), paired::toString);
+    assertTrue(sites.b().link("books").status().notices().toString().contains("trudy.a"));
     put(first, "/books/f", "trudy");
     for (String entry : List.of("5002", "5003", "alice", "trudy")) {
       allow(first, "/books/f", entry);

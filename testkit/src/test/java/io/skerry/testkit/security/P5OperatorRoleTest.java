@@ -57,7 +57,6 @@ class P5OperatorRoleTest {
       KeyService/DescribeCa
       KeyService/ListKeys
       MirrorService/ListMirrors
-      AccessService/ListAccessNotices
       PartnerService/LocateNamespaces
       SignOnService/DescribeProvider
       StoreService/ListStores

@@ -16,6 +16,7 @@ import io.skerry.proto.types.MirrorReport;
 import io.skerry.sync.Side;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,7 +27,8 @@ import java.util.Set;
 record LinkModel(Site local, Site remote, Optional<Running> running) {
   private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
-      new MirrorLink.Status(MirrorReport.IN_SYNC, Optional.empty(), false, "", 0, Instant.EPOCH);
+      new MirrorLink.Status(
+          MirrorReport.IN_SYNC, Optional.empty(), false, "", 0, Instant.EPOCH, List.of());
 
   record Site(MirrorLink row, int tree) {}
 

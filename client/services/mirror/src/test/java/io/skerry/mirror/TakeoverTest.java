@@ -13,6 +13,7 @@ import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,8 @@ final class TakeoverTest {
             false,
             service,
             0,
-            Instant.EPOCH);
+            Instant.EPOCH,
+            List.of());
     return new MirrorLink(
         "data",
         "id",

@@ -203,7 +203,14 @@ final class AccountImporter {
     }
     String number = (sent.isGroup() ? "gid " : "uid ") + Integer.toUnsignedString(id);
     if (!name.equals(sent.origin().name())) {
-      notice(sent, "is %s (%s) here, because its name is taken".formatted(name, number));
+      String advice =
+          "; if both are the same, repeat mirror token and create with --merge "
+              + sent.origin().name();
+      boolean mergeable = state.get(User.key(sent.origin().name())).isPresent() != sent.isGroup();
+      notice(
+          sent,
+          "is %s (%s) here, because its name is taken%s"
+              .formatted(name, number, mergeable ? advice : ""));
     } else if (id != sent.id()) {
       notice(
           sent, "has %s here instead of %s".formatted(number, Integer.toUnsignedString(sent.id())));

@@ -3,14 +3,12 @@ package io.skerry.metadata.rpc.access;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.access.AccountIndex;
-import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.proto.rpc.AccessLink;
 import io.skerry.proto.rpc.AccessServiceGrpc;
-import io.skerry.proto.rpc.ListAccessNoticesReply;
 import io.skerry.proto.rpc.ListAccountIdsReply;
 import io.skerry.proto.types.AccountId;
 import io.skerry.proto.wire.AccountMessages;
@@ -47,7 +45,6 @@ public final class AccessHandlers implements BindableService {
             AccessServiceGrpc.getImportAccessMethod(),
             it -> exclusively(importing, it.getLink(), link -> importer.apply(link, it)))
         .unary(AccessServiceGrpc.getListAccountIdsMethod(), this::listIds)
-        .unary(AccessServiceGrpc.getListAccessNoticesMethod(), this::listNotices)
         .unary(AccessServiceGrpc.getAdoptAccountsMethod(), new AdoptionCalls(shared)::adopt)
         .build();
   }
@@ -82,13 +79,5 @@ public final class AccessHandlers implements BindableService {
           .addAllKeys(AccountMessages.messages(id.keys()));
     }
     return reply.build();
-  }
-
-  private ListAccessNoticesReply listNotices(AccessLink request) {
-    AccessExchange exchange =
-        LinkContext.resolve(shared, request).exchange(shared.resolver().linearizableSnapshot());
-    return ListAccessNoticesReply.newBuilder()
-        .addAllNotices(exchange.notices().stream().map(AccessExchange.Notice::text).toList())
-        .build();
   }
 }

@@ -31,10 +31,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
   static LinkContext resolve(HandlerDependencies shared, AccessLink request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver resolver = shared.resolver();
-    // RoleMethods limits an operator to the notices.
-    boolean operator = RequestResolver.isOperator();
-    Caller caller =
-        resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdminOrOperator();
+    Caller caller = resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdmin();
     String name = request.getNamespace();
     Optional<String> own = RequestResolver.mirrorNamespace();
     if (own.filter(it -> !it.equals(name)).isPresent()) {
@@ -60,7 +57,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
                         .filter(
                             it ->
                                 it.id().equals(request.getLinkId())
-                                    && (operator || MirrorAccess.mayUse(caller, it)))
+                                    && MirrorAccess.mayUse(caller, it))
                         .findFirst()
                         .map(it -> Statements.Side.of(view, it))
                         .orElseThrow(() -> RejectedException.notFound("No such mirror link")));

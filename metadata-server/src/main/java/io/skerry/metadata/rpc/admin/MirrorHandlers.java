@@ -14,6 +14,7 @@ import io.skerry.metadata.command.mirror.RecordHandover;
 import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -99,6 +100,7 @@ public final class MirrorHandlers implements BindableService {
     Caller caller = operator ? resolver.caller() : caller();
     String only = request.getNamespace();
     var fence = new Mirror.Fence(caller.principal(), request.getMirrorFence());
+    RootGroupSnapshot rows = resolver.snapshot();
     List<MirrorInfo> links = new ArrayList<>();
     for (GroupReplica replica :
         only.isEmpty() ? resolver.groups().data() : List.of(resolver.locate(only).replica())) {
@@ -108,12 +110,20 @@ public final class MirrorHandlers implements BindableService {
               view ->
                   view.scanAll(Mirror.all()).stream()
                       .filter(it -> operator || MirrorAccess.mayUse(caller, it))
-                      .map(it -> info(view, it, fence))
+                      .map(it -> withNotices(info(view, it, fence), it, rows))
                       .filter(it -> only.isEmpty() || it.getNamespace().equals(only))
                       .toList()));
     }
     links.sort(Comparator.comparing(MirrorInfo::getName).thenComparing(MirrorInfo::getNamespace));
     return ListMirrorsReply.newBuilder().addAllLinks(links).build();
+  }
+
+  private static MirrorInfo withNotices(MirrorInfo info, Mirror link, RootGroupSnapshot rows) {
+    MirrorInfo.Builder result = info.toBuilder();
+    rows.accessExchange(link.namespace(), link.id())
+        .notices()
+        .forEach(it -> result.addNotices(it.text()));
+    return result.build();
   }
 
   private MirrorInfo get(GetMirrorRequest request) {

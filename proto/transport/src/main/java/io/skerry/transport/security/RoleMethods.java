@@ -20,7 +20,6 @@ final class RoleMethods {
               methods("Store", "ListStores"),
               methods("SignOn", "DescribeProvider"),
               methods("Key", "ListKeys DescribeCa"),
-              methods("Access", "ListAccessNotices"),
               methods("Mirror", "ListMirrors"),
               methods("Partner", "LocateNamespaces"),
               methods("SyncJob", "ListSyncJobs"))
@@ -49,7 +48,7 @@ final class RoleMethods {
               methods("Snapshot", "DiffSnapshots CompareExtents"),
               methods("Version", "ListVersions"),
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
-              methods("Access", "ExportAccess ImportAccess ListAccountIds ListAccessNotices"),
+              methods("Access", "ExportAccess ImportAccess ListAccountIds"),
               methods("Mirror", "AcquireMirror ReportMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots CopyMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),

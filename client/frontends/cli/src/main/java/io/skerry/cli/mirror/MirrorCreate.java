@@ -264,13 +264,7 @@ final class MirrorCreate extends Subcommand {
                   LinkText.role(link),
                   LinkText.peer(link)));
     }
-    List<String> notices =
-        results.stream().flatMap(it -> it.notices().stream()).distinct().toList();
-    notices.forEach(this::printLine);
-    if (notices.size() > 1 && merge.isEmpty()) {
-      printLine(
-          "if equal names are the same people, repeat token and create with --merge NAME,... or --merge all");
-    }
+    results.stream().flatMap(it -> it.notices().stream()).distinct().forEach(this::printLine);
     if (!results.isEmpty()) {
       printLine("the identities are in " + root.path(context()));
       printLine("start the service, unless it is running: " + root.runCommand(context()));

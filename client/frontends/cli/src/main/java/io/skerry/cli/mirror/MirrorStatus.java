@@ -41,10 +41,7 @@ final class MirrorStatus extends Subcommand {
           } else if (links.isEmpty()) {
             printLine("no links; see: skerry mirror create --help");
           } else {
-            for (MirrorLink link : links) {
-              print(link);
-              printNotices(cluster.mirroredAccess().notices(link.namespace(), link.id()));
-            }
+            links.forEach(this::print);
           }
         });
   }
@@ -84,6 +81,7 @@ final class MirrorStatus extends Subcommand {
                 field(
                     "last request",
                     FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
+    printNotices(link.status().notices());
     field("error", report.error());
     field("next step", nextStep(link));
   }

@@ -11,6 +11,7 @@ import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// One side of a mirror link. The `with` methods prepare a change for [Mirrors#update]. Immutable.
@@ -60,13 +61,20 @@ public record MirrorLink(
   /// @param service the host and directory of the service that took the fence last; empty if none
   /// @param partnerNamespaces how many namespaces the other cluster last had
   /// @param paired when the link was created, by the clock of the other cluster
+  /// @param notices only in lists: the last hundred ways in which the accounts and policy that this
+  ///   side imported differ from their source
   public record Status(
       MirrorReport report,
       Optional<Duration> sinceReport,
       boolean silent,
       String service,
       int partnerNamespaces,
-      Instant paired) {}
+      Instant paired,
+      List<String> notices) {
+    public Status {
+      notices = List.copyOf(notices);
+    }
+  }
 
   /// Summarizes the settings and the last report.
   public State state() {

@@ -57,7 +57,4 @@ public interface MirroredAccess {
   /// @throws SkerryException NOT_FOUND if no account came from that site; NOT_PERMITTED while it is
   ///   a partner, one of its namespaces is a replica here, or its identity provider is not set up
   List<String> adoptAccounts(String site) throws SkerryException;
-
-  /// Returns the last hundred notices of this side's imports, oldest first.
-  List<String> notices(String namespace, String id) throws SkerryException;
 }

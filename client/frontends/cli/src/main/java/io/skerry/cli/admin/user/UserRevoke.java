@@ -38,6 +38,12 @@ public final class UserRevoke extends AdminCommand {
             + " up to "
             + UserList.formatRevokedAt(user);
     printLine(json ? Json.text(user) : message);
+    user.homeSite()
+        .map(
+            it ->
+                "%s is from site %s; while that site is a primary, revoke the user there too"
+                    .formatted(name, it))
+        .ifPresent(terminal()::note);
     if (user.provider().isPresent()) {
       terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
     }

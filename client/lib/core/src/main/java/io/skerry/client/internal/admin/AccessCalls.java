@@ -69,12 +69,4 @@ record AccessCalls(MetadataCalls calls) implements MirroredAccess {
             .administerIdempotent("", AccessServiceGrpc.getAdoptAccountsMethod(), request)
             .getUsersList());
   }
-
-  @Override
-  public List<String> notices(String namespace, String id) throws SkerryException {
-    return List.copyOf(
-        calls
-            .queryCluster(AccessServiceGrpc.getListAccessNoticesMethod(), link(namespace, id))
-            .getNoticesList());
-  }
 }

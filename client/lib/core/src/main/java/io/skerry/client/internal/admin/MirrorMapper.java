@@ -50,6 +50,7 @@ final class MirrorMapper {
         info.getSilent(),
         info.getService(),
         info.getPartnerNamespaces(),
-        Instant.ofEpochMilli(info.getPairedMillis()));
+        Instant.ofEpochMilli(info.getPairedMillis()),
+        info.getNoticesList());
   }
 }
