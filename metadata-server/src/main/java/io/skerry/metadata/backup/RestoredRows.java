@@ -94,6 +94,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case PACK ->
           ((Pack) row).state() == Pack.State.UPLOADING ? Optional.empty() : Optional.of(row);
       case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY, USED_INODES -> Optional.empty();
+      // A restore starts another history, in which no progress token is valid.
+      case TIMELINE, RECENT_REVOCATIONS, ROLLBACK, PARTNER_TOKEN -> Optional.empty();
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
       case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
       case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME, ACTIVITY -> Optional.of(row);
@@ -158,6 +160,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
+      case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES -> 0;
       case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
       case BACKUP_INTERVAL, BACKUP_KEEP, BACKUP_STORE, LAST_BACKUP, STORE, RELOCATIONS -> 0;
       case TRASH, TRASH_TRIMMED, TRASH_EVICTION, RECLAIMING_SPACE -> 0;

@@ -21,6 +21,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Appends;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.DetachedInode;
 import io.skerry.metadata.model.file.ExtendedAttribute;
@@ -94,6 +95,7 @@ import io.skerry.proto.stored.PackRow;
 import io.skerry.proto.stored.PackUsageRow;
 import io.skerry.proto.stored.PackedChunkRow;
 import io.skerry.proto.stored.PeerPolicyRow;
+import io.skerry.proto.stored.PartnerTokenRow;
 import io.skerry.proto.stored.PeerRow;
 import io.skerry.proto.stored.PendingDeletionRow;
 import io.skerry.proto.stored.PendingReencryptionRow;
@@ -102,12 +104,14 @@ import io.skerry.proto.stored.PlacementGroupRow;
 import io.skerry.proto.stored.PlacementGroupTotalRow;
 import io.skerry.proto.stored.ProviderAccountRow;
 import io.skerry.proto.stored.QuotaScanRow;
+import io.skerry.proto.stored.RecentRevocationsRow;
 import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.stored.RetiredKeyRow;
 import io.skerry.proto.stored.RevocationHistoryRow;
 import io.skerry.proto.stored.RevokedCredentialRow;
+import io.skerry.proto.stored.RollbackRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
 import io.skerry.proto.stored.SiteNameRow;
@@ -118,6 +122,7 @@ import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.SyncJobRow;
 import io.skerry.proto.stored.TierIndexRow;
 import io.skerry.proto.stored.TierTotalRow;
+import io.skerry.proto.stored.TimelineRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
 import io.skerry.proto.stored.UploadPartRow;
@@ -215,6 +220,10 @@ final class RowDecoder {
       case ACTIVITY -> ActivityRows.activity(ActivityRow.parseFrom(body));
       case SYNC_JOB -> SyncJobRows.job(SyncJobRow.parseFrom(body));
       case ISSUED_CREDENTIAL -> TokenRows.issued(IssuedCredentialRow.parseFrom(body));
+      case TIMELINE -> RollbackRows.timeline(TimelineRow.parseFrom(body));
+      case RECENT_REVOCATIONS -> RollbackRows.recent(RecentRevocationsRow.parseFrom(body));
+      case ROLLBACK -> RollbackRows.rollback(RollbackRow.parseFrom(body));
+      case PARTNER_TOKEN -> RollbackRows.partnerToken(PartnerTokenRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));
@@ -281,7 +290,7 @@ final class RowDecoder {
             r.getQuota(),
             r.getLayoutVersion(),
             r.getKeyExposed(),
-            r.getAppends(),
+            new Appends(r.getAppends(), r.getVersionBeforeGap(), r.getVersionAfterGap()),
             r.getHoleBytes(),
             r.getWrittenNanos() == 0
                 ? LastWrite.UNKNOWN

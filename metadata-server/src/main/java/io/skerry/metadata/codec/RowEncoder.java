@@ -80,6 +80,10 @@ import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.UploadPart;
+import io.skerry.metadata.model.rollback.PartnerToken;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.model.rollback.Timeline;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
@@ -198,6 +202,10 @@ final class RowEncoder {
       case ACTIVITY -> ActivityRows.message((Activity) row);
       case SYNC_JOB -> SyncJobRows.message((SyncJob) row);
       case ISSUED_CREDENTIAL -> TokenRows.message((IssuedCredential) row);
+      case TIMELINE -> RollbackRows.message((Timeline) row);
+      case RECENT_REVOCATIONS -> RollbackRows.message((RecentRevocations) row);
+      case ROLLBACK -> RollbackRows.message((Rollback) row);
+      case PARTNER_TOKEN -> RollbackRows.message((PartnerToken) row);
       case JOB_PAUSE -> jobPause((JobPause) row);
       case MULTIPART_UPLOAD -> ObjectRows.message((MultipartUpload) row);
       case UPLOAD_PART -> ObjectRows.message((UploadPart) row);
@@ -371,7 +379,9 @@ final class RowEncoder {
         .setLimitInodes(r.extras().limits().inodes())
         .setLayoutVersion(r.extras().layout())
         .setKeyExposed(r.extras().keyExposed())
-        .setAppends(r.extras().appends())
+        .setAppends(r.extras().appends().span())
+        .setVersionBeforeGap(r.extras().appends().beforeGap())
+        .setVersionAfterGap(r.extras().appends().afterGap())
         .setHoleBytes(r.extras().holeBytes())
         .setWriterUid(r.extras().lastWrite().uid())
         .setWrittenNanos(r.extras().lastWrite().nanos())

@@ -4,6 +4,9 @@ package io.skerry.metadata.model;
 ///
 /// @param scope the namespace ID for per-namespace counters; otherwise 0
 public record Counter(Kind kind, int scope, long value) implements Row {
+  /// Each data group numbers its sessions in a range of this size.
+  public static final long SESSION_ID_RANGE = 10_000_000_000_000L;
+
   /// The counter types. The numbers are persisted.
   public enum Kind {
     INODE(1),
@@ -89,7 +92,15 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// versioned directory.
     OBJECT_VERSION(70),
     /// Number of a namespace's last multipart upload.
-    MULTIPART_UPLOAD(71);
+    MULTIPART_UPLOAD(71),
+    /// ID of the metadata group's current `Timeline`.
+    TIMELINE(85),
+    /// When that timeline started, in epoch milliseconds.
+    TIMELINE_STARTED(86),
+    /// The value above which that timeline issues IDs. It grows with the time between timelines.
+    ID_CLOCK(87),
+    /// The highest inode number, in any namespace, that earlier timelines issued.
+    INHERITED_INODES(88);
 
     private final int number;
 

@@ -95,7 +95,11 @@ public enum Table {
   IDENTITY_PROVIDER(105),
   MIRROR_PARTNER(106),
   HANDOVERS(107),
-  SITE_NAME(117);
+  SITE_NAME(117),
+  TIMELINE(115),
+  RECENT_REVOCATIONS(116),
+  ROLLBACK(119),
+  PARTNER_TOKEN(120);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.rollback.StartTimeline;
 import io.skerry.metadata.coordination.LockWaiters;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
@@ -336,9 +337,9 @@ final class CommitLoop implements AutoCloseable {
     }
     InFlightBatch inFlight = delegations.startBatch();
     Optional<ClusterMap> known = mapTerm == term ? map : Optional.empty();
-    return Optional.of(
-        new PendingBatch(
-            term, view, new Batch(baseState.get(), openFiles, known, inFlight), inFlight));
+    Batch batch = new Batch(baseState.get(), openFiles, known, inFlight);
+    var start = new StartTimeline(timeline + term, view.index(), System.currentTimeMillis());
+    return Optional.of(new PendingBatch(term, view, batch, inFlight, start));
   }
 
   private Optional<Entry> propose(PendingBatch pending) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.raft;
 
 import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.rollback.StartTimeline;
 import io.skerry.metadata.coordination.LockWaiters;
 import io.skerry.metadata.coordination.delegation.InFlightBatch;
 import io.skerry.metadata.model.RowKey;
@@ -37,6 +38,7 @@ final class PendingBatch implements AutoCloseable {
   private final long term;
   private final StoreView view;
   private final Batch batch;
+  private final StartTimeline timeline;
   private final InFlightBatch inFlight;
   private final List<Executed> executed = new ArrayList<>();
   private int requests;
@@ -48,7 +50,10 @@ final class PendingBatch implements AutoCloseable {
   /// @param term the term in which the commands were accepted; the batch may commit only in this
   ///   term
   /// @param view the state that the batch reads; closed with the batch
-  PendingBatch(long term, StoreView view, Batch batch, InFlightBatch inFlight) {
+  /// @param timeline that of the term
+  PendingBatch(
+      long term, StoreView view, Batch batch, InFlightBatch inFlight, StartTimeline timeline) {
+    this.timeline = timeline;
     this.term = term;
     this.view = view;
     this.batch = batch;
@@ -118,6 +123,9 @@ final class PendingBatch implements AutoCloseable {
 
   private void execute(PendingCommand next, Consumer<PendingCommand> blocked) {
     try {
+      if (executed.isEmpty()) {
+        batch.startTimeline(timeline);
+      }
       inFlight.beginCommand(next.submission().selfInvalidated());
       Optional<Outcome> outcome = batch.tryExecute(next.submission());
       if (outcome.isPresent()) {

@@ -37,6 +37,9 @@ public final class Overlay implements StateReader {
   /// Bounds the read cache. Rejected commands can read many rows without filling the batch.
   private static final int MAX_CACHED_ROWS = 65_536;
 
+  /// Gives the IDs that are not limited to 42 bits a million values per second.
+  private static final long IDS_PER_TICK = 512;
+
   private final StateReader base;
   private final OpenFileLeases leases;
   private final TreeMap<RowKey<?>, Optional<Row>> changed = new TreeMap<>();
@@ -199,7 +202,40 @@ public final class Overlay implements StateReader {
 
   /// Allocates the next ID, which is never reused once this overlay is committed.
   public long next(Counter.Kind kind, int scope) {
-    return add(kind, scope, 1);
+    return allocate(kind, scope, 1);
+  }
+
+  /// Allocates consecutive IDs and returns the last.
+  public long allocate(Counter.Kind kind, int scope, int count) {
+    long value = lastUsed(kind, scope) + count;
+    put(new Counter(kind, scope, value));
+    return value;
+  }
+
+  /// Returns the last ID that was issued, or that may have been issued before a rollback.
+  public long lastUsed(Counter.Kind kind, int scope) {
+    long last = counter(kind, scope);
+    long floor =
+        switch (kind) {
+          case INODE, GENERATION -> idClock();
+          case SESSION -> last - last % Counter.SESSION_ID_RANGE + idClock();
+          case CHUNK, FENCE, OBJECT_VERSION, MULTIPART_UPLOAD -> idClock() * IDS_PER_TICK;
+          default -> 0;
+        };
+    return Math.max(last, floor);
+  }
+
+  /// Returns the value that a file's next data version must exceed, because a rollback may have
+  /// discarded versions up to it. A new file has no such versions.
+  public long versionFloor(Inode file) {
+    return file.id().value() <= counter(Counter.Kind.INHERITED_INODES, 0)
+            && base.get(file.key()).isPresent()
+        ? idClock() * IDS_PER_TICK
+        : 0;
+  }
+
+  private long idClock() {
+    return counter(Counter.Kind.ID_CLOCK, 0);
   }
 
   /// Makes the next call of [#nextInode] return an ID that was allocated earlier.

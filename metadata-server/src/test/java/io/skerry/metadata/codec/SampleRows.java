@@ -51,6 +51,7 @@ import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Appends;
 import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.DetachedInode;
@@ -98,6 +99,11 @@ import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.ObjectMetadata;
 import io.skerry.metadata.model.object.UploadPart;
+import io.skerry.metadata.model.rollback.PartnerToken;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.RevocationEntry;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.model.rollback.Timeline;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
@@ -290,7 +296,7 @@ public final class SampleRows {
                   44,
                   0,
                   false,
-                  0,
+                  Appends.NONE,
                   0,
                   new LastWrite(1000, 55, 3),
                   ObjectAttributes.NONE,
@@ -327,10 +333,20 @@ public final class SampleRows {
                       List.of(1L, -2L)))),
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),
-          INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
+          INODE.withVersion(INODE.version() - 1).withAppended(0, INODE.size() + 1, 7),
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
           new FeedTimeline(3, 77, 5),
+          INODE.withVersion(INODE.version() - 1).withAppended(512, INODE.size() + 1, 7),
+          new Timeline(77, 5),
+          RecentRevocations.NONE.plus(77, true, "a"),
+          new Rollback(
+              1,
+              2,
+              List.of("e"),
+              List.of(new RevocationEntry(77, 1, true, "a")),
+              List.of(new RevocationEntry(78, 2, false, "b"))),
+          new PartnerToken("m", "dA=="),
           new Reencryption(3, 12, 1, new Reencryption.Unscanned(4, 5), 6, 7, 8, 9),
           new PendingReencryption(3, new InodeId(17), 5, "x"),
           new FileKey(3, 14, new WrappedKey(7, new byte[] {2}), 0, true, 12),

@@ -4,6 +4,8 @@ import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.deletion.DeleteNamespace;
+import io.skerry.metadata.command.rollback.StartTimeline;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.feed.DentryChanges;
@@ -48,6 +50,13 @@ public final class Batch {
   /// Returns the applied cluster map if it has been loaded and this batch does not change it.
   public Optional<ClusterMap> unchangedMap() {
     return pending.unchangedMap();
+  }
+
+  /// Starts a timeline, unless it is the current one. Must precede the commands.
+  public void startTimeline(StartTimeline start) {
+    if (pending.counter(Counter.Kind.TIMELINE, 0) != start.id()) {
+      var _ = start.execute(pending);
+    }
   }
 
   /// Like {@link #tryExecute}, for a command that is certain to be admitted.

@@ -30,8 +30,6 @@ public record ImportClusterMap(
     List<PlacementGroup> placementGroups,
     List<Namespace> namespaces)
     implements Command {
-  /// Each data group numbers its sessions in a range of this size.
-  private static final long SESSION_ID_RANGE = 10_000_000_000_000L;
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -91,7 +89,7 @@ public record ImportClusterMap(
   /// Clients address a namespace by name, so the IDs that they hold from a deleted one must mean
   /// nothing in its successor, which may be in another data group.
   private void skipUsedIds(Overlay state, Namespace namespace) {
-    raise(state, Counter.Kind.SESSION, 0, (group - 1) * SESSION_ID_RANGE);
+    raise(state, Counter.Kind.SESSION, 0, (group - 1) * Counter.SESSION_ID_RANGE);
     for (DeletedNamespace earlier : state.scanAll(DeletedNamespace.all())) {
       if (earlier.name().equals(namespace.name())) {
         DeletedNamespace.OBJECT_IDS.forEach(

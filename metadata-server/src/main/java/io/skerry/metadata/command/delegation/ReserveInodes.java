@@ -37,7 +37,7 @@ public record ReserveInodes(Caller caller, WriteDelegationId delegation, long cl
     if (count < 1 || count > MAX_COUNT) {
       throw RejectedException.invalid("A request can reserve 1 to " + MAX_COUNT + " inode IDs");
     }
-    long last = state.add(Counter.Kind.INODE, delegation.namespace(), count);
+    long last = state.allocate(Counter.Kind.INODE, delegation.namespace(), count);
     // The other half is left to ordinary creates, however many reservations are wasted.
     if (last > InodeId.MAX_NUMBER / 2) {
       throw limit("The namespace has too few inode IDs left for write delegations");

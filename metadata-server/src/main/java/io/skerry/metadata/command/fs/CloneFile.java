@@ -50,7 +50,8 @@ public record CloneFile(
     Inodes.Spec spec = new Inodes.Spec(FileType.REGULAR, mode, "", key, 0);
     Inode created = new Inodes(state, nowNanos).create(caller, slot, spec);
     var _ = new FileContent(state, original, nowNanos).cloneInto(created);
-    Inode clone = created.withContent(original.size(), nowNanos, nowNanos);
+    Inode clone =
+        created.withContent(state.versionFloor(created), original.size(), nowNanos, nowNanos);
     state.put(clone);
     return Outcome.done(clone.id().value(), clone.version(), key);
   }

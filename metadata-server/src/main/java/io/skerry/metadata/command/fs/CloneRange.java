@@ -55,7 +55,11 @@ public record CloneRange(
         .cloneInto(offset, offset + length, file, targetOffset - offset);
     Inode written =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
-            .withContent(Math.max(file.size(), targetOffset + length), nowNanos, nowNanos);
+            .withContent(
+                state.versionFloor(file),
+                Math.max(file.size(), targetOffset + length),
+                nowNanos,
+                nowNanos);
     state.put(written);
     return Outcome.done(written.id().value(), written.version());
   }

@@ -106,7 +106,7 @@ public record CommitFile(
     if (writeMode == WriteMode.REPLACE) {
       content.removeRange(0, Long.MAX_VALUE);
     }
-    Inode committed = committed(file, sorted);
+    Inode committed = committed(file, sorted, state.versionFloor(file));
     ChunkCommitter committer = new ChunkCommitter(state, session, namespace, fileKey, nowNanos);
     for (NewChunk chunk : chunks) {
       committer.commit(chunk, committed.size());
@@ -180,9 +180,9 @@ public record CommitFile(
     }
   }
 
-  private Inode committed(Inode file, List<Extent> sorted) {
+  private Inode committed(Inode file, List<Extent> sorted, long floor) {
     Inode changed =
-        sorted.isEmpty() && writeMode != WriteMode.REPLACE ? file : written(file, sorted);
+        sorted.isEmpty() && writeMode != WriteMode.REPLACE ? file : written(file, sorted, floor);
     boolean setsAttributes =
         !attributes.equals(Attributes.NONE) && Permissions.isOwnerOrSuperuser(caller, file);
     return setsAttributes
@@ -190,7 +190,7 @@ public record CommitFile(
         : changed;
   }
 
-  private Inode written(Inode file, List<Extent> sorted) {
+  private Inode written(Inode file, List<Extent> sorted, long floor) {
     long end = sorted.isEmpty() ? 0 : sorted.getLast().end();
     long size = writeMode == WriteMode.REPLACE ? end : Math.max(file.size(), end);
     // The first write does not count as an append: readers of an empty version need nothing more,
@@ -198,8 +198,8 @@ public record CommitFile(
     boolean appended =
         writeMode != WriteMode.REPLACE && file.size() > 0 && sorted.get(0).offset() >= file.size();
     return (appended
-            ? file.withAppended(size, nowNanos)
-            : file.withContent(size, nowNanos, nowNanos))
+            ? file.withAppended(floor, size, nowNanos)
+            : file.withContent(floor, size, nowNanos, nowNanos))
         .withOwnership(Permissions.afterWrite(caller, file.ownership()));
   }
 

@@ -69,12 +69,13 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
       }
       extents += new FileContent(state, moved, nowNanos).move(file, end, extents);
       // The new version tells clients that have the source open that its data is gone.
-      new Inodes(state, nowNanos).unlink(moved.withContent(0, nowNanos, nowNanos));
+      new Inodes(state, nowNanos)
+          .unlink(moved.withContent(state.versionFloor(moved), 0, nowNanos, nowNanos));
       end += moved.size();
     }
     Inode joined =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
-            .withContent(end, nowNanos, nowNanos);
+            .withContent(state.versionFloor(file), end, nowNanos, nowNanos);
     state.put(joined);
     return Outcome.done(joined.id().value(), joined.version());
   }

@@ -64,7 +64,7 @@ public record PunchHole(
     }
     Inode punched =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
-            .withContent(size, nowNanos, nowNanos);
+            .withContent(state.versionFloor(file), size, nowNanos, nowNanos);
     state.put(punched);
     return Outcome.done(punched.id().value(), punched.version());
   }

@@ -132,7 +132,9 @@ final class TreeCopy {
     if (original.size() > 0) {
       spend(new FileContent(state, original, command.nowNanos()).cloneInto(created));
     }
-    Inode copy = created.withContent(original.size(), command.nowNanos(), command.nowNanos());
+    Inode copy =
+        created.withContent(
+            state.versionFloor(created), original.size(), command.nowNanos(), command.nowNanos());
     state.put(copy);
     firstKey = firstKey == 0 ? key : firstKey;
     files++;

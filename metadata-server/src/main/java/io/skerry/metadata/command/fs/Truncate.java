@@ -48,7 +48,7 @@ public record Truncate(long nowNanos, Caller caller, FileTarget target, long siz
       truncated =
           truncated.withTimes(new Inode.Times(file.times().atimeNanos(), nowNanos, nowNanos));
     } else {
-      truncated = truncated.withContent(size, nowNanos, nowNanos);
+      truncated = truncated.withContent(state.versionFloor(truncated), size, nowNanos, nowNanos);
     }
     state.put(truncated);
     return Outcome.done(truncated.id().value(), truncated.version());

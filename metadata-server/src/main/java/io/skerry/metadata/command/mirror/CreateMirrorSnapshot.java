@@ -36,7 +36,7 @@ public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<Stri
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.requireHeld(state);
-    long generation = state.counter(Counter.Kind.GENERATION, link.namespace()) + 1;
+    long generation = state.lastUsed(Counter.Kind.GENERATION, link.namespace()) + 1;
     long sequence = state.counter(Counter.Kind.FEED, link.namespace());
     Outcome.Done outcome = new Outcome.Done(List.of(nowNanos, sequence, generation), List.of());
     LinkSnapshots snapshots = new LinkSnapshots(state, link);

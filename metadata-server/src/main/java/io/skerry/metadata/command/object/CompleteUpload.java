@@ -171,9 +171,11 @@ public record CompleteUpload(
         state.delete(extent.key());
         state.put(extent.movedTo(joined, start));
       }
-      state.put(joined.withContent(Math.max(end, joined.size()), nowNanos, nowNanos));
+      state.put(
+          joined.withContent(
+              state.versionFloor(joined), Math.max(end, joined.size()), nowNanos, nowNanos));
       if (extents.size() == MultipartUploads.MAX_ROWS / 2) {
-        state.put(file.withContent(file.size(), nowNanos, nowNanos));
+        state.put(file.withContent(state.versionFloor(file), file.size(), nowNanos, nowNanos));
         return progress;
       }
       new Inodes(state, nowNanos).discard(file);

@@ -54,7 +54,10 @@ public record PutPart(
         .get(UploadPart.key(target.namespace(), upload, number))
         .ifPresent(old -> MultipartUploads.discard(state, old, nowNanos));
     Inode taken = data.take(state, nowNanos, caller, path.stagingDirectory());
-    Inode file = taken.withContent(taken.size(), nowNanos, nowNanos).withObject(content);
+    Inode file =
+        taken
+            .withContent(state.versionFloor(taken), taken.size(), nowNanos, nowNanos)
+            .withObject(content);
     state.put(file);
     state.put(new UploadPart(target.namespace(), upload, number, file.id()));
     state.put(row.changedAt(nowNanos, Optional.empty()));

@@ -37,7 +37,7 @@ public record CheckpointStagedFile(long nowNanos, StagedTarget staged, long size
     if (size > CommitFile.MAX_FILE_BYTES) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
-    Inode extended = file.withContent(size, nowNanos, nowNanos);
+    Inode extended = file.withContent(state.versionFloor(file), size, nowNanos, nowNanos);
     state.put(extended);
     state.put(state.get(staged.key()).orElseThrow().withCheckpoint(OptionalLong.empty()));
     return Outcome.done(file.id().value(), extended.version(), size, 0L);

@@ -83,7 +83,9 @@ public record ExtendStagedFile(
     }
     StagedInode row = state.get(staged.key()).orElseThrow();
     state.put(row.withCheckpoint(OptionalLong.of(row.checkpoint().orElse(file.size()))));
-    Inode extended = file.withContent(Math.max(file.size(), reached), nowNanos, nowNanos);
+    Inode extended =
+        file.withContent(
+            state.versionFloor(file), Math.max(file.size(), reached), nowNanos, nowNanos);
     state.put(extended);
     markKeyExposed(state, original);
     return Outcome.done(file.id().value(), extended.version(), reached, original.id().value());

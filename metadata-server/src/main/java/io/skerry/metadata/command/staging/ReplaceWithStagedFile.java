@@ -71,7 +71,8 @@ public record ReplaceWithStagedFile(
         new ContentReplacement(state, nowNanos)
             .replace(file, data)
             .withOwnership(ownership(file.ownership()))
-            .withContent(data.size(), mtimeNanos.orElse(nowNanos), nowNanos);
+            .withContent(
+                state.versionFloor(file), data.size(), mtimeNanos.orElse(nowNanos), nowNanos);
     state.put(replaced);
     if (attributes.isPresent()) {
       attributes.get().apply(state, caller, replaced, nowNanos);

@@ -108,7 +108,8 @@ public record StageFile(
           && state.scan(Extent.from(namespace(), file.id(), length), FileContent.MAX_EXTENTS).size()
               < FileContent.MAX_EXTENTS) {
         new FileContent(state, file, nowNanos).removeRange(length, Long.MAX_VALUE);
-        resumed = Optional.of(file.withContent(length, nowNanos, nowNanos));
+        resumed =
+            Optional.of(file.withContent(state.versionFloor(file), length, nowNanos, nowNanos));
         state.put(resumed.get());
       } else if (StagedFiles.isAbandoned(state, row)
           && state.size() < StagedFiles.MAX_CHANGED_ROWS) {

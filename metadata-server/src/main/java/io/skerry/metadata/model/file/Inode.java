@@ -180,32 +180,34 @@ public record Inode(
   }
 
   /// Returns a copy with the next data version and the given size and timestamps.
-  public Inode withContent(long changedSize, long mtimeNanos, long ctimeNanos) {
+  ///
+  /// @param floor the result of `Overlay.versionFloor`
+  public Inode withContent(long floor, long changedSize, long mtimeNanos, long ctimeNanos) {
     Copy copy = new Copy();
     copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
     copy.size = changedSize;
-    copy.version = version + 1;
-    copy.extras = extras.withNewData(0);
+    copy.version = Math.max(version, floor) + 1;
+    copy.extras = extras.withNewData(Appends.NONE);
     return copy.build();
   }
 
   /// Like {@link #withContent}, for a change that only appends.
-  public Inode withAppended(long changedSize, long nanos) {
-    return withContent(changedSize, nanos, nanos)
-        .withExtras(extras.withNewData(extras.appends() + 1));
+  public Inode withAppended(long floor, long changedSize, long nanos) {
+    Inode written = withContent(floor, changedSize, nanos, nanos);
+    return written.withExtras(extras.withNewData(extras.appends().plus(version, written.version)));
   }
 
   /// Returns whether the file has at most been appended to since `openedVersion`, so that readers
   /// of that version can continue (ADR 0015).
   public boolean extendsVersion(long openedVersion) {
-    return openedVersion <= version && openedVersion >= version - extras.appends();
+    return extras.appends().includes(openedVersion, version);
   }
 
   /// Returns a copy with a version that does not count as an extension of any earlier one.
   public Inode withVersion(long changed) {
     Copy copy = new Copy();
     copy.version = changed;
-    copy.extras = extras.withAppends(0);
+    copy.extras = extras.withAppends(Appends.NONE);
     return copy.build();
   }
 

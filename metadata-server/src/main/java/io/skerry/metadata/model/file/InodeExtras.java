@@ -13,7 +13,7 @@ package io.skerry.metadata.model.file;
 /// @param quota the nearest directory with a `DirectoryQuota`; 0 if none
 /// @param layout number of times a file's data has moved to other chunks without changing
 /// @param keyExposed whether a user who has lost read access may know the file's key
-/// @param appends number of consecutive latest versions that only appended data
+/// @param appends the latest versions that only appended data
 /// @param holeBytes lower bound on the number of the file's bytes that no extent covers
 /// @param lastWrite the author of a file's content
 /// @param object the fields for S3 clients
@@ -29,7 +29,7 @@ public record InodeExtras(
     long quota,
     long layout,
     boolean keyExposed,
-    long appends,
+    Appends appends,
     long holeBytes,
     LastWrite lastWrite,
     ObjectAttributes object,
@@ -53,7 +53,7 @@ public record InodeExtras(
         0,
         0,
         false,
-        0,
+        Appends.NONE,
         0,
         LastWrite.UNKNOWN,
         ObjectAttributes.NONE,
@@ -114,7 +114,7 @@ public record InodeExtras(
     return copy.build();
   }
 
-  InodeExtras withAppends(long changed) {
+  InodeExtras withAppends(Appends changed) {
     Copy copy = new Copy();
     copy.appends = changed;
     return copy.build();
@@ -141,7 +141,7 @@ public record InodeExtras(
   /// Returns a copy for the next data version.
   ///
   /// @param appended the new value of `appends`
-  InodeExtras withNewData(long appended) {
+  InodeExtras withNewData(Appends appended) {
     Copy copy = new Copy();
     copy.appends = appended;
     copy.lastWrite = LastWrite.UNKNOWN;
@@ -159,7 +159,7 @@ public record InodeExtras(
     long quota = quota();
     long layout = layout();
     boolean keyExposed = keyExposed();
-    long appends = appends();
+    Appends appends = appends();
     long holeBytes = holeBytes();
     LastWrite lastWrite = lastWrite();
     ObjectAttributes object = object();

@@ -110,7 +110,11 @@ public final class RestorePoints {
   /// Creates an unlocked snapshot. The command must not also change files.
   public static Snapshot createSnapshot(
       Overlay state, int namespace, Name name, String creator, long nowNanos) {
-    int view = (int) state.counter(Counter.Kind.SNAPSHOT_VIEW, namespace);
+    // Views skip ahead with the generations, because they are part of inode IDs.
+    long previous = state.counter(Counter.Kind.GENERATION, namespace);
+    long skipped = state.lastUsed(Counter.Kind.GENERATION, namespace) - previous;
+    long lastView = state.counter(Counter.Kind.SNAPSHOT_VIEW, namespace) + skipped;
+    int view = (int) (lastView % InodeId.MAX_SNAPSHOT_VIEW);
     do {
       view = view % InodeId.MAX_SNAPSHOT_VIEW + 1;
     } while (snapshotByView(state, namespace, view).isPresent());

@@ -239,7 +239,8 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
     state.put(
         file.withExtras(file.extras().withAcl(acl))
             .withOwnership(Permissions.afterWrite(caller, last.ownership()))
-            .withContent(source.size(), source.times().mtimeNanos(), nowNanos)
+            .withContent(
+                state.versionFloor(last), source.size(), source.times().mtimeNanos(), nowNanos)
             .withObject(
                 ObjectAttributes.ofContent(etag, object.checksum(), object.parts())
                     .withVersion(id)));

@@ -50,7 +50,9 @@ public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
     Inode file = existing.isPresent() ? replace(path, existing.get(), data) : link(path, data);
     ObjectVersion version = VersionedDirectories.next(state, namespace, versioning);
     Inode written =
-        setMetadata(file.withContent(data.size(), nowNanos, nowNanos), metadata)
+        setMetadata(
+                file.withContent(state.versionFloor(file), data.size(), nowNanos, nowNanos),
+                metadata)
             .withObject(content.withVersion(version));
     state.put(written);
     return WrittenObject.of(written);

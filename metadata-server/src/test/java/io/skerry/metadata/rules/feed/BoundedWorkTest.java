@@ -142,7 +142,7 @@ class BoundedWorkTest {
           new Change.Put(new Extent(MetadataFixture.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
     }
     changes.add(new Change.Put(chunk.withLiveBytes(extents)));
-    changes.add(new Change.Put(fixture.stat("f").withContent(extents, 0, 0)));
+    changes.add(new Change.Put(fixture.stat("f").withContent(0, extents, 0, 0)));
     fixture.store().commit(fixture.store().appliedIndex() + 1, changes);
   }
 
