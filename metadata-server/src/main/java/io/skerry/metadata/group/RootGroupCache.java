@@ -27,7 +27,8 @@ public final class RootGroupCache {
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
 
-  private static final Set<Table> NOT_IN_SNAPSHOT = Set.of(Table.SYNC_JOB, Table.ACTIVITY);
+  private static final Set<Table> NOT_IN_SNAPSHOT =
+      Set.of(Table.SYNC_JOB, Table.ACTIVITY, Table.PARTNER_TOKEN);
 
   private final GroupReplica root;
   private final InstantSource clock;
@@ -108,7 +109,8 @@ public final class RootGroupCache {
   }
 
   public boolean isPaused(Job job) {
-    return !remainingPause(job).isZero();
+    return !remainingPause(job).isZero()
+        || (job == Job.GC && current().rollback().pausesGarbageCollection());
   }
 
   private RootGroupSnapshot load(View view) {

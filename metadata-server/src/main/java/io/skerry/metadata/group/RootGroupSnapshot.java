@@ -32,6 +32,7 @@ import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
@@ -105,6 +106,7 @@ public final class RootGroupSnapshot {
   private final List<RetiredKey> retiredKeys;
   private final Optional<ActiveMasterKey> masterKey;
   private final List<JobPause> pauses;
+  private final Rollback rollback;
   private final Optional<Secret> caKey;
   private final Optional<Secret> caCertificate;
   private final long caRetirementMillis;
@@ -157,6 +159,7 @@ public final class RootGroupSnapshot {
         List.copyOf(macRotation.phase() == MacRotation.Phase.DISTRIBUTING ? macs.reversed() : macs);
     retiredKeys = List.copyOf(all(state, RetiredKey.all()));
     masterKey = state.get(ActiveMasterKey.singletonKey());
+    rollback = state.get(Rollback.singletonKey()).orElse(Rollback.NONE);
     pauses = List.copyOf(all(state, JobPause.all()));
     caKey = all(state, Secret.of(Secret.Kind.CA_KEY)).stream().findFirst();
     caCertificate = all(state, Secret.of(Secret.Kind.CA_CERTIFICATE)).stream().findFirst();
@@ -655,6 +658,10 @@ public final class RootGroupSnapshot {
 
   public int masterVersion() {
     return masterKey.map(ActiveMasterKey::version).orElse(ActiveMasterKey.INITIAL_VERSION);
+  }
+
+  public Rollback rollback() {
+    return rollback;
   }
 
   /// Returns the remaining pause of a background job, or zero if it is not paused.

@@ -231,6 +231,7 @@ public final class HealthCheck {
     new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
     new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
     addCaProblem(snapshot, problems);
+    problems.addAll(RollbackReport.problems(snapshot, groups));
     boolean allHaveLeaders = addGroupProblems(snapshot, problems);
     new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
     return allHaveLeaders;

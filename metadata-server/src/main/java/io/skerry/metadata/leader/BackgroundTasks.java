@@ -31,6 +31,7 @@ import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeMonitor;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
 import io.skerry.metadata.membership.PeerMonitor;
+import io.skerry.metadata.membership.RollbackMonitor;
 import io.skerry.metadata.membership.VoterReconciler;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
@@ -94,6 +95,7 @@ public final class BackgroundTasks {
     runner.every(HALF_SECOND, "repair", repair::repair);
     runner.every(
         LinkMonitor.INTERVAL, "share links", new LinkMonitor(groups, rootCache, clock)::step);
+    runner.every(SECOND, "rollbacks", new RollbackMonitor(groups, rootCache, clock)::step);
     runner.every(SECOND, "stripes", new StripeMonitor(groups, rootCache)::step);
     triggerOnChange(groups.root(), runner.onTrigger("metadata servers", peers::step));
     material.ifPresent(

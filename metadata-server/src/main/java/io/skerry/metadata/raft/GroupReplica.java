@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import io.skerry.metadata.codec.GroupIdentity;
@@ -15,6 +16,8 @@ import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.raft.lease.ClockReading;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
+import io.skerry.metadata.raft.log.RaftLogStorage;
+import io.skerry.metadata.raft.rollback.PeerHistories;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import io.skerry.metadata.state.View;
@@ -62,9 +65,16 @@ public final class GroupReplica implements AutoCloseable {
   private final LeaderLeaseTracker lease;
   private final ReadBarrier barrier;
   private final LeadershipTransfer leadership;
+  private final GroupStateMachine machine;
+  private final RaftLogStorage log;
+  private final ReplicaVerifier verifier;
   private volatile boolean closed;
 
-  private GroupReplica(GroupSettings settings, GroupIdentity identity, MetadataStore store) {
+  private GroupReplica(
+      GroupSettings settings,
+      GroupIdentity identity,
+      MetadataStore store,
+      RaftTransport transport) {
     this.settings = settings;
     this.store = store;
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
@@ -82,6 +92,11 @@ public final class GroupReplica implements AutoCloseable {
     this.lease = newLeaseTracker(settings);
     this.barrier = new ReadBarrier(node, lease);
     this.leadership = new LeadershipTransfer(settings, node, events, loop, lease);
+    this.machine = new GroupStateMachine(identity, store, events);
+    this.log =
+        new RaftLogStorage(
+            settings.directory().resolve(NodeTuning.LOG), machine::fail, logSyncLatency);
+    this.verifier = new ReplicaVerifier(settings, transport, this, this::durableLogEnd);
     events.attach(loop, lease);
   }
 
@@ -100,8 +115,8 @@ public final class GroupReplica implements AutoCloseable {
     try {
       RaftFiles.require(settings.directory(), store);
       SingleVoterGuard.blockIfNew(settings);
-      GroupReplica replica = new GroupReplica(settings, identity, store);
-      replica.startNode(identity, transport);
+      GroupReplica replica = new GroupReplica(settings, identity, store, transport);
+      replica.startNode(transport);
       started = true;
       return replica;
     } finally {
@@ -388,6 +403,7 @@ public final class GroupReplica implements AutoCloseable {
       return;
     }
     closed = true;
+    verifier.close();
     loop.close();
     if (stopNode(STOP_TIMEOUT)) {
       store.close();
@@ -406,8 +422,8 @@ public final class GroupReplica implements AutoCloseable {
         : LeaderLeaseTracker.forNewReplica(rules, ClockReading::now);
   }
 
-  private void startNode(GroupIdentity identity, RaftTransport transport) {
-    GroupStateMachine machine = new GroupStateMachine(identity, store, events);
+  private void startNode(RaftTransport transport) {
+    transport.registerGate(settings.name(), verifier);
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.registerLeaseTracker(settings.name(), lease);
     transport.onUnreadable(
@@ -416,9 +432,7 @@ public final class GroupReplica implements AutoCloseable {
     SingleVoterGuard voterGuard = leadership.singleVoterGuard();
     if (!ElectionTimers.initNode(
         leadership,
-        () ->
-            node.init(
-                NodeTuning.options(settings, options, machine, voterGuard, logSyncLatency)))) {
+        () -> node.init(NodeTuning.options(settings, options, machine, voterGuard, log)))) {
       closed = true;
       loop.close();
       if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for components it never started
@@ -430,6 +444,26 @@ public final class GroupReplica implements AutoCloseable {
           StoreRefusedException.RESYNC);
     }
     lease.onNodeStarted();
+    verifier.start();
+    if (log.getLastLogIndex() > 0 && latestVoters().size() > 1) {
+      // A peer with another history recognizes this one only once it has a timeline of its own.
+      onLeading(
+          _ -> {
+            var _ = submit(VoterChange.NO_OP);
+          });
+    }
+  }
+
+  private PeerHistories.LogEnd durableLogEnd() {
+    long index = log.getLastLogIndex();
+    LogEntry last = index < log.getFirstLogIndex() ? null : log.getEntry(index);
+    return new PeerHistories.LogEnd(
+        last == null ? machine.snapshotTerm() : last.getId().getTerm(), index);
+  }
+
+  /// Returns the members that are known to have been rolled back or to have diverged.
+  public List<PeerHistories.Finding> rollbackFindings() {
+    return verifier.findings().stream().filter(it -> hasMember(it.address())).toList();
   }
 
   /// Checks local rows for corruption. See {@link MetadataStore#verify}.

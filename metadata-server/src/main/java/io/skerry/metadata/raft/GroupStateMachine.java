@@ -35,6 +35,7 @@ final class GroupStateMachine extends StateMachineAdapter {
   private final GroupIdentity identity;
   private final MetadataStore store;
   private final Events events;
+  private volatile long snapshotTerm;
 
   /// Notifications to the rest of the replica. Called on JRaft's apply thread; must not block.
   interface Events {
@@ -149,6 +150,7 @@ final class GroupStateMachine extends StateMachineAdapter {
   public boolean onSnapshotLoad(SnapshotReader reader) {
     try {
       store.load(Path.of(reader.getPath(), STATE));
+      snapshotTerm = reader.load().getLastIncludedTerm();
       events.applied(store.appliedIndex(), 0);
       return true;
     } catch (IOException | RuntimeException e) {
@@ -183,6 +185,11 @@ final class GroupStateMachine extends StateMachineAdapter {
   @Override
   public void onError(RaftException failure) {
     fail(failure);
+  }
+
+  /// Returns the term of the last snapshot that was loaded, or 0.
+  long snapshotTerm() {
+    return snapshotTerm;
   }
 
   /// Stops the replica. May be called from any thread.

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.util.Utils;
 import io.skerry.daemon.config.Machine;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
-import io.skerry.transport.metrics.LatencyHistogram;
 import java.nio.file.Path;
 
 /// JRaft configuration: durability settings and the memory and thread limits of a metadata group.
@@ -72,9 +71,9 @@ public final class NodeTuning {
       TransportOptions options,
       GroupStateMachine machine,
       SingleVoterGuard voterGuard,
-      LatencyHistogram logSyncLatency) {
+      RaftLogStorage log) {
     Path directory = settings.directory();
-    options.setServiceFactory(new StorageFactory(voterGuard, machine, logSyncLatency));
+    options.setServiceFactory(new StorageFactory(voterGuard, log));
     options.setFsm(machine);
     options.setInitialConf(
         new Configuration(settings.voters().stream().map(NodeTuning::peer).toList()));
@@ -126,14 +125,11 @@ public final class NodeTuning {
   /// Replaces JRaft's default log storage and vote storage.
   private static final class StorageFactory extends DefaultJRaftServiceFactory {
     private final SingleVoterGuard voterGuard;
-    private final GroupStateMachine machine;
-    private final LatencyHistogram logSyncLatency;
+    private final RaftLogStorage log;
 
-    StorageFactory(
-        SingleVoterGuard voterGuard, GroupStateMachine machine, LatencyHistogram logSyncLatency) {
+    StorageFactory(SingleVoterGuard voterGuard, RaftLogStorage log) {
       this.voterGuard = voterGuard;
-      this.machine = machine;
-      this.logSyncLatency = logSyncLatency;
+      this.log = log;
     }
 
     @Override
@@ -143,7 +139,7 @@ public final class NodeTuning {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-      return new RaftLogStorage(Path.of(uri), machine::fail, logSyncLatency);
+      return log;
     }
   }
 }

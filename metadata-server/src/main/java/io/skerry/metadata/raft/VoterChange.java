@@ -27,7 +27,7 @@ public enum VoterChange {
   ADD_LEARNER,
   REMOVE_LEARNER;
 
-  private static final Submission NO_OP =
+  static final Submission NO_OP =
       new Submission(Caller.SERVICE, Optional.empty(), state -> Outcome.done());
 
   private static final Executor IN_A_SECOND =

@@ -184,10 +184,10 @@ public final class GroupCalls {
         replica, () -> await(readAsync(replica, checkingConflicts(query), scanners), replica));
   }
 
-  /// Returns the group's current index, confirmed by a quorum. Requires a thread that may block.
-  public long confirmedIndex(GroupReplica replica) {
+  /// Performs a read that a quorum confirms. Requires a thread that may block.
+  public <R> R readConfirmed(GroupReplica replica, Query<R> query) {
     BlockingPolicy.requireBlockingThread();
-    return await(replica.confirmedView().thenApply(view -> execute(view, View::index)), replica);
+    return await(replica.confirmedView().thenApply(view -> execute(view, query)), replica);
   }
 
   private static <R> CompletableFuture<R> readAsync(

@@ -104,9 +104,9 @@ public final class KeyRing {
         missing -> Macs.deriveNodeKey(macSecret(mac), purpose, node));
   }
 
-  /// Returns the key that signs a metadata group's progress tokens. Never sent to storage nodes.
-  public byte[] progressTokenKey(Secret mac, int group) {
-    return nodeKey(mac, "mark", group);
+  /// Returns the key that encrypts progress tokens. Never sent to storage nodes.
+  public byte[] progressTokenKey(Secret mac) {
+    return nodeKey(mac, "progress", 0);
   }
 
   /// Returns the key that signs read handles. Never sent to storage nodes.

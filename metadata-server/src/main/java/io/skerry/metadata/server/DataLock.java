@@ -21,7 +21,7 @@ final class DataLock implements AutoCloseable {
 
   /// The entries allowed in a data directory. `lost+found` appears on a dedicated file system.
   private static final Pattern EXPECTED_ENTRIES =
-      Pattern.compile("server\\.lock|removed|set-back|audit|group-\\d+|lost\\+found");
+      Pattern.compile("server\\.lock|removed|audit|group-\\d+|lost\\+found");
 
   private final FileChannel channel;
 

@@ -100,6 +100,7 @@ import io.skerry.metadata.rpc.identity.SignOnHandlers;
 import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.rpc.node.MembershipHandlers;
+import io.skerry.metadata.rpc.rollback.RollbackHandlers;
 import io.skerry.metadata.rpc.worker.TaskHandlers;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
@@ -255,7 +256,7 @@ public final class MetadataServer implements AutoCloseable {
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
     var clusterView = clusterView(state, transport, servers, health, imports);
-    var leader = leader(clusterView, state, fatal);
+    var leader = leader(clusterView, state);
     var local = handlers(shared, clusterView, leader, backups, provider);
     register(services).open(withPeerHandlers(local, shared, transport));
     startJoinPort(ports, shared, servers);
@@ -378,6 +379,7 @@ public final class MetadataServer implements AutoCloseable {
         new MirrorHandlers(shared).bindService(),
         partnerHandlers(shared, clusterView).bindService(),
         new SyncJobHandlers(shared).bindService(),
+        new RollbackHandlers(shared).bindService(),
         register(new BackupHandlers(shared, backups.toStores())).bindService(),
         new StoreHandlers(shared, clusterView.heartbeats().stores(), storeSetup()).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
@@ -603,15 +605,14 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   private MembershipHandlers.LeaderContext leader(
-      ClusterHandlers.ClusterStatus clusterView, ClusterState state, Consumer<Throwable> fatal) {
+      ClusterHandlers.ClusterStatus clusterView, ClusterState state) {
     return new MembershipHandlers.LeaderContext(
         config.cluster(),
         config.incarnation(),
         clusterView.heartbeats(),
         clusterView.servers().peers(),
         config.nodeLease(),
-        state.antiEntropy(),
-        reason -> fatal.accept(removalMarker.recordRollback(reason)));
+        state.antiEntropy());
   }
 
   private AdvertisedServers advertisedServers(MutualTls tls, Peers peers) {

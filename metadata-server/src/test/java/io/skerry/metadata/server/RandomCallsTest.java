@@ -46,6 +46,7 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
+import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SignOnServiceGrpc;
@@ -106,6 +107,7 @@ final class RandomCallsTest {
           AccessServiceGrpc.getServiceDescriptor(),
           MirrorServiceGrpc.getServiceDescriptor(),
           SyncJobServiceGrpc.getServiceDescriptor(),
+          RollbackServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),
           TaskServiceGrpc.getServiceDescriptor(),
           SnapshotServiceGrpc.getServiceDescriptor(),

@@ -42,27 +42,22 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private final MembershipView membership;
   private final TaskExecutor executor;
   private final DigestResponder digests;
-  private final ProgressTokenFile progressToken;
   private final TaskResults results = new TaskResults();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final IdleBackoff backoff = new IdleBackoff();
   private long newestIndex;
   private long newestIncarnation;
+  private long newestRollbackMillis;
   private boolean lastSucceeded = true;
   private long busyIntervalMillis = MIN_INTERVAL_MILLIS;
 
   GroupHeartbeatLoop(
-      int group,
-      LeaderClient leader,
-      MembershipView membership,
-      TaskExecutor executor,
-      ProgressTokenFile progressToken) {
+      int group, LeaderClient leader, MembershipView membership, TaskExecutor executor) {
     this.group = group;
     this.leader = leader;
     this.membership = membership;
     this.executor = executor;
     this.digests = new DigestResponder(group, executor.store());
-    this.progressToken = progressToken;
   }
 
   void start() {
@@ -70,7 +65,6 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   }
 
   private void run() {
-    progressToken.load();
     long millis = INTERVAL_MILLIS;
     while (sleep(millis)) {
       try {
@@ -131,7 +125,6 @@ final class GroupHeartbeatLoop implements AutoCloseable {
       reply.getDeleteList().forEach(this::delete);
       reply.getFetchList().forEach(this::fetch);
       reply.getReadBackList().forEach(this::readBack);
-      progressToken.update(reply.getProgressToken());
     }
     long requestedMillis =
         reply.getNextHeartbeatMillis() == 0 ? INTERVAL_MILLIS : reply.getNextHeartbeatMillis();
@@ -158,7 +151,6 @@ final class GroupHeartbeatLoop implements AutoCloseable {
     GroupHeartbeatRequest.Builder request =
         GroupHeartbeatRequest.newBuilder()
             .setGroup(group)
-            .setProgressToken(progressToken.get())
             .setNode(member.node())
             .setIncarnation(member.incarnation());
     batch.forEach(
@@ -187,7 +179,9 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   /// Returns false for a response with an older Raft index than one already seen. Its tasks must be
   /// ignored.
   private boolean acceptIndex(Membership member, GroupHeartbeatReply reply) {
-    if (member.incarnation() != newestIncarnation) {
+    if (member.incarnation() != newestIncarnation
+        || reply.getRollbackMillis() > newestRollbackMillis) {
+      newestRollbackMillis = reply.getRollbackMillis();
       newestIncarnation = member.incarnation();
       newestIndex = 0;
     }

@@ -4,7 +4,6 @@ import io.skerry.daemon.heartbeat.LeaderClient;
 import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
-import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.transfer.PeerChannels;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,20 +19,17 @@ public final class GroupHeartbeatLoops implements AutoCloseable {
   private final PersistedServerList metadataServers;
   private final MembershipView membership;
   private final TaskExecutor executor;
-  private final DataDirectory stateDirectory;
   private final Map<Integer, GroupHeartbeatLoop> loops = new ConcurrentHashMap<>();
 
   public GroupHeartbeatLoops(
       PeerChannels channels,
       PersistedServerList metadataServers,
       MembershipView membership,
-      TaskExecutor executor,
-      DataDirectory stateDirectory) {
+      TaskExecutor executor) {
     this.channels = channels;
     this.metadataServers = metadataServers;
     this.membership = membership;
     this.executor = executor;
-    this.stateDirectory = stateDirectory;
   }
 
   /// Starts and stops loops to match the membership's groups.
@@ -45,8 +41,7 @@ public final class GroupHeartbeatLoops implements AutoCloseable {
                 group,
                 new LeaderClient(channels::metadataChannel, metadataServers),
                 membership,
-                executor,
-                new ProgressTokenFile(stateDirectory, group));
+                executor);
         loops.put(group, loop);
         loop.start();
         log.atInfo().addKeyValue("group", group).log("group heartbeats started");

@@ -27,6 +27,7 @@ import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.GroupHeartbeatLoops;
+import io.skerry.storage.heartbeat.ProgressTokenKeeper;
 import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.heartbeat.TaskExecutor;
 import io.skerry.storage.heartbeat.TaskExecutor.FetchLimits;
@@ -136,11 +137,11 @@ public final class StorageServer implements Daemon.Server {
       membership =
           register(
               new StorageMembership(leaders, disks, this::diskReport, this::hasFailed, stores));
-      heartbeats = register(heartbeats(tls, leaders, metadata));
+      heartbeats = register(heartbeats(tls, leaders, metadata, first));
       ChunkFetcher.Links links = links(peers, timer);
       TaskExecutor tasks = register(taskExecutor(links));
       GroupHeartbeatLoops groups =
-          register(new GroupHeartbeatLoops(leaders, metadata, membership, tasks, first));
+          register(new GroupHeartbeatLoops(leaders, metadata, membership, tasks));
       ChunkCallContext calls = callContext(workers, timer);
       scrubbers =
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
@@ -229,11 +230,12 @@ public final class StorageServer implements Daemon.Server {
   }
 
   private HeartbeatClient heartbeats(
-      MutualTls tls, PeerChannels leaders, PersistedServerList metadata) {
+      MutualTls tls, PeerChannels leaders, PersistedServerList metadata, DataDirectory first) {
     Clock clock = Clock.systemUTC();
     var certificate = new CertificateRenewal(tls, config.tls(), clock);
     var source = new HeartbeatSource(profile(), certificate, clock);
-    return new HeartbeatClient(source, metadata, leaders::metadataChannel, membership);
+    return new HeartbeatClient(
+        source, metadata, leaders::metadataChannel, new ProgressTokenKeeper(membership, first));
   }
 
   private boolean hasFailed() {

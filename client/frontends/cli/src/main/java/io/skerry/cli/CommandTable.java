@@ -5,6 +5,7 @@ import io.skerry.cli.admin.ExplainCommand;
 import io.skerry.cli.admin.FsckCommand;
 import io.skerry.cli.admin.HealthCommand;
 import io.skerry.cli.admin.JobCommand;
+import io.skerry.cli.admin.RollbackCommand;
 import io.skerry.cli.admin.UpgradeCommand;
 import io.skerry.cli.admin.backup.BackupCommand;
 import io.skerry.cli.admin.credential.DeviceCommand;
@@ -157,6 +158,7 @@ final class CommandTable {
                   new Entry("support-bundle", CommandTable::supportBundle),
                   new Entry("store", StoreCommand::new),
                   new Entry("backup", BackupCommand::new),
+                  new Entry("rollback", RollbackCommand::new),
                   new Entry("mirror", MirrorCommand::new),
                   new Entry("upgrade", UpgradeCommand::new))),
           new Group(

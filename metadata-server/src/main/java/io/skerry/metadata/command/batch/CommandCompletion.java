@@ -2,11 +2,13 @@ package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.WriteDelegationRules;
+import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -16,7 +18,8 @@ final class CommandCompletion {
   private CommandCompletion() {}
 
   /// Updates back references, creates the version that a write calls for, captures history, queues
-  /// data under old keys for re-encryption, then deletes unreferenced chunks and ACLs.
+  /// data under old keys for re-encryption, records revocations, then deletes unreferenced chunks
+  /// and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
@@ -28,6 +31,7 @@ final class CommandCompletion {
     HistoryCapture.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
     ReencryptionQueue.track(overlay);
+    RevocationRecorder.apply(overlay, caller, !(command instanceof RevokeCredential));
     overlay.runDeferred();
     return entries;
   }

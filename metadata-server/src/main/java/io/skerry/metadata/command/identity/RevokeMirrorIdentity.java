@@ -9,6 +9,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.rollback.PartnerToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -44,6 +45,7 @@ public record RevokeMirrorIdentity(
       throw notFound("No such mirror identity: " + account.principal());
     }
     tokens.forEach(token -> state.delete(token.key()));
+    state.delete(PartnerToken.key(account.name()));
     identity
         .map(row -> linkDeleted ? row.withLinkDeleted() : row)
         .ifPresent(row -> state.put(row.revokedAt(Math.max(nowMillis, row.revokedAtMillis()))));

@@ -160,6 +160,9 @@ final class GroupRpcClient implements RpcClient {
                     new RemotingException(
                         "unsupported Raft request: " + request.getClass().getName()));
     requireOpen(endpoint);
+    if (!transport().gates().admits(request, /* outbound= */ true)) {
+      throw new RemotingException(PeerGates.REFUSAL);
+    }
     if (request instanceof AppendEntriesRequest entries) {
       append(endpoint, entries, callback, timeoutMillis);
       return;

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.transport;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
@@ -24,11 +25,14 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.VoteRequest;
+import io.skerry.proto.stored.ReplicaStatus;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -63,6 +67,7 @@ final class RaftService implements AutoCloseable {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
 
+  private final PeerGates gates = new PeerGates();
   private final UnreadableSnapshots unreadable;
   private final PingTracker pings;
   private final AppendEntriesRequestProcessor appendEntries;
@@ -111,7 +116,33 @@ final class RaftService implements AutoCloseable {
         RaftMethod.APPEND_STREAM, ServerCalls.asyncBidiStreamingCall(AppendRequests::new));
     service.addMethod(
         RaftMethod.PING_STREAM, ServerCalls.asyncBidiStreamingCall(PingRequests::new));
+    service.addMethod(PeerGates.EXCHANGE, ServerCalls.asyncUnaryCall(this::exchange));
     return service.build();
+  }
+
+  PeerGates gates() {
+    return gates;
+  }
+
+  private void exchange(ReplicaStatus request, StreamObserver<ReplicaStatus> observer) {
+    ((ServerCallStreamObserver<ReplicaStatus>) observer).setOnCancelHandler(() -> {});
+    Optional<PeerGate> gate =
+        gates.of(request.getGroup()).filter(_ -> !blocked.test(request.getSender()));
+    try {
+      var _ =
+          CompletableFuture.supplyAsync(() -> gate.orElseThrow().exchange(request), executor)
+              .whenComplete(
+                  (response, failure) -> {
+                    if (failure == null) {
+                      observer.onNext(response);
+                      observer.onCompleted();
+                    } else {
+                      observer.onError(Status.UNAVAILABLE.asRuntimeException());
+                    }
+                  });
+    } catch (RejectedExecutionException e) {
+      observer.onError(Status.UNAVAILABLE.withDescription("too busy").asRuntimeException());
+    }
   }
 
   @Override
@@ -129,6 +160,10 @@ final class RaftService implements AutoCloseable {
     }
     if (isFromBlockedPeer(request)) {
       observer.onError(Status.UNAVAILABLE.withDescription("blocked").asRuntimeException());
+      return;
+    }
+    if (!gates.admits(request, /* outbound= */ false)) {
+      observer.onError(Status.UNAVAILABLE.withDescription(PeerGates.REFUSAL).asRuntimeException());
       return;
     }
     if (!recordAndAdmit(method, request)) {
@@ -279,6 +314,17 @@ final class RaftService implements AutoCloseable {
     public void onNext(Envelope envelope) {
       if (isFromBlockedPeer(envelope.message())) {
         return; // simulates message loss; the sender times out
+      }
+      if (!gates.admits(envelope.message(), /* outbound= */ false)) {
+        Message refusal =
+            ErrorResponse.newBuilder()
+                .setErrorCode(RaftError.EAGAIN.getNumber())
+                .setErrorMsg(PeerGates.REFUSAL)
+                .build();
+        synchronized (responses) {
+          responses.onNext(new Envelope(envelope.sequence(), refusal));
+        }
+        return;
       }
       recordAndAdmit(RaftMethod.APPEND_ENTRIES, envelope.message());
       ResponseSink reply =

@@ -1,13 +1,18 @@
 package io.skerry.metadata.raft.transport;
 
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
+import io.skerry.proto.stored.ReplicaStatus;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.MutualTls;
@@ -19,6 +24,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,6 +43,7 @@ public final class RaftTransport implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
   private static final int SWEEP_MILLIS = 250;
+  private static final int EXCHANGE_SECONDS = 4;
   private static final int FLOW_WINDOW_BYTES = 4 << 20;
 
   private final String selfAddress;
@@ -96,6 +103,42 @@ public final class RaftTransport implements AutoCloseable {
   /// The callback must not block.
   public void onUnreadable(Path snapshots, Runnable action) {
     unreadable.watch(snapshots, action);
+  }
+
+  /// Registers a group's gate. Must be called before its Raft node starts.
+  public void registerGate(String group, PeerGate gate) {
+    service.gates().register(group, gate);
+  }
+
+  PeerGates gates() {
+    return service.gates();
+  }
+
+  /// Sends a replica's status to a peer. The future has the peer's, or fails within seconds.
+  public CompletableFuture<ReplicaStatus> exchange(String peer, ReplicaStatus status) {
+    if (!isReachable(endpoint(peer), true)) {
+      return CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException());
+    }
+    CompletableFuture<ReplicaStatus> response = new CompletableFuture<>();
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(EXCHANGE_SECONDS, TimeUnit.SECONDS);
+    ClientCalls.asyncUnaryCall(
+        peer(peer).newCall(PeerGates.EXCHANGE, options),
+        status,
+        new StreamObserver<>() {
+          @Override
+          public void onNext(ReplicaStatus value) {
+            response.complete(value);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            response.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    return response;
   }
 
   public PingTracker pings() {

@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.skerry.proto.rpc.RecordActivityRequest;
+import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;
 import io.skerry.proto.wire.WireEnum;
@@ -43,6 +44,7 @@ public final class ActivityTracker implements ServerInterceptor {
       Set.of(
           CallServiceGrpc.SERVICE_NAME,
           SessionServiceGrpc.SERVICE_NAME,
+          RollbackServiceGrpc.SERVICE_NAME,
           FeedServiceGrpc.SERVICE_NAME);
 
   private static final Set<String> BACKGROUND_METHODS =

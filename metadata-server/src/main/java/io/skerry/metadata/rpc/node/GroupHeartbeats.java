@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.node;
 
-import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.replication.ConfirmTasks;
 import io.skerry.metadata.command.replication.RejectSources;
 import io.skerry.metadata.model.cluster.Node;
@@ -41,7 +40,6 @@ final class GroupHeartbeats {
   private final MembershipHandlers.LeaderContext leader;
   private final CorruptionReports corruptionReports;
   private final NodeTaskMessages tasks;
-  private final ProgressTokens progressTokens;
 
   GroupHeartbeats(HandlerDependencies shared, MembershipHandlers.LeaderContext leader) {
     this.resolver = shared.resolver();
@@ -53,14 +51,12 @@ final class GroupHeartbeats {
     this.tasks =
         new NodeTaskMessages(
             resolver, mutations, capabilities, leader.cluster(), leader.antiEntropy());
-    this.progressTokens = new ProgressTokens(shared, leader.onRollback());
   }
 
   GroupHeartbeatReply handle(GroupHeartbeatRequest request) {
     GroupReplica replica = resolver.leader(request.getGroup());
     resolver.requireNotRevoked();
     Node node = checkNode(request, RequestResolver.identity());
-    ByteString progressToken = progressTokens.exchange(replica, request.getProgressToken());
     checkLimits(request);
     // First, because a receipt ends the fetch and may permit a deletion.
     rejectSources(replica, node, request);
@@ -75,7 +71,9 @@ final class GroupHeartbeats {
             .orElse(List.of());
     GroupHeartbeatReply reply =
         calls.readApplied(replica, view -> tasks.buildReply(view, replica, node, request));
-    return withDigestRequests(digestRequests, reply).setProgressToken(progressToken).build();
+    return withDigestRequests(digestRequests, reply)
+        .setRollbackMillis(resolver.snapshot().rollback().detectedMillis())
+        .build();
   }
 
   private static GroupHeartbeatReply.Builder withDigestRequests(

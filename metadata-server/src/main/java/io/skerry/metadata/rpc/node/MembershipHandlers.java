@@ -23,6 +23,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.ServerCertificates;
+import io.skerry.metadata.rpc.rollback.ProgressTokens;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
@@ -42,7 +43,6 @@ import io.skerry.transport.security.PeerIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,20 +64,18 @@ public final class MembershipHandlers implements BindableService {
   private final PeerCalls peers;
   private final ServerCertificates certificates;
   private final GroupHeartbeats groups;
+  private final ProgressTokens progressTokens;
 
   /// The server state needed to respond to heartbeats.
   ///
   /// @param antiEntropy anti-entropy of the data groups, each of which has its own leader
-  /// @param onRollback called with the evidence if this server's data turns out to have been rolled
-  ///   back
   public record LeaderContext(
       String cluster,
       long incarnation,
       HeartbeatTracker heartbeats,
       Peers peers,
       Duration nodeLease,
-      AntiEntropyGroups antiEntropy,
-      Consumer<String> onRollback) {}
+      AntiEntropyGroups antiEntropy) {}
 
   public MembershipHandlers(HandlerDependencies shared, LeaderContext leader) {
     this.resolver = shared.resolver();
@@ -87,6 +85,7 @@ public final class MembershipHandlers implements BindableService {
     this.leader = leader;
     this.peers = new PeerCalls(resolver, mutations, leader);
     this.certificates = new ServerCertificates(shared, leader.heartbeats());
+    this.progressTokens = new ProgressTokens(shared);
     this.groups = new GroupHeartbeats(shared, leader);
   }
 
@@ -144,8 +143,19 @@ public final class MembershipHandlers implements BindableService {
     HeartbeatReply.Builder reply = reply(node, identity.role());
     if (identity.role() == Role.STORAGE) {
       probe(request).ifPresent(reply::setProbe);
+      reply.setProgressToken(nextProgressToken(request));
     }
     return certificates.withRenewal(request, identity, reply.build());
+  }
+
+  /// A data group without a quorum must not end the node's lease. It issues no tasks either.
+  private ByteString nextProgressToken(HeartbeatRequest request) {
+    try {
+      return progressTokens.exchange(request.getProgressToken());
+    } catch (RpcException e) {
+      LOG.atDebug().setCause(e).log("cannot check a progress token");
+      return ByteString.EMPTY;
+    }
   }
 
   private void recordStatus(HeartbeatRequest request, PeerIdentity identity) {

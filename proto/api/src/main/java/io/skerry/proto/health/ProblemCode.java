@@ -39,6 +39,16 @@ public enum ProblemCode implements DiagnosticCode {
       "Only reserved space is left on a metadata server's disk. If this is true of all, only "
           + "deletions are accepted.",
       "Free space on the disk or enlarge it."),
+  METADATA_ROLLED_BACK(
+      "A server, node or client has proved that metadata servers were started from older copies of"
+          + " their disks. Garbage collection is paused.",
+      "[Repeat the lost revocations](../operations/backup.md#restore-a-virtual-machine), then run"
+          + " `skerry rollback acknowledge`."),
+  REVOCATION_LOST(
+      "A rollback has undone a change that withdrew access.", "Run the command in the message."),
+  METADATA_DIVERGED(
+      "After a rollback, a metadata server has another history than the others and is excluded.",
+      "Stop it, move the directories of its groups aside and restart it."),
   METADATA_CORRUPT(
       "A metadata server found corrupt data in its replica of a group.",
       "With all other servers up, stop it, move that group's directory aside and restart it. "

@@ -66,10 +66,6 @@ public enum RefusalCode implements DiagnosticCode {
           + " group.",
       "Follow the advice in the message. See also [Corrupt "
           + "metadata](../operations/troubleshooting.md#corrupt-metadata)."),
-  METADATA_ROLLED_BACK(
-      "The metadata is older than what the cluster has already acknowledged.",
-      "Stop all metadata servers and give each its most recent data directory, or use "
-          + "[quorum-loss recovery](../operations/backup.md#recover-from-quorum-loss)."),
   CHUNK_STORE_UNUSABLE(
       "A storage node's chunk store or identity file is missing or corrupt.",
       "If the disk is faulty, replace it and start with an empty directory. Keep the old disk"

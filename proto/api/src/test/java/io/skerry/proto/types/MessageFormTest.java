@@ -31,6 +31,7 @@ import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.ObjectServiceOuterClass;
 import io.skerry.proto.rpc.PartnerServiceOuterClass;
 import io.skerry.proto.rpc.PeerServiceOuterClass;
+import io.skerry.proto.rpc.RollbackServiceOuterClass;
 import io.skerry.proto.rpc.ShareServiceOuterClass;
 import io.skerry.proto.rpc.SignOnServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
@@ -42,6 +43,7 @@ import io.skerry.proto.rpc.TrashServiceOuterClass;
 import io.skerry.proto.rpc.VersionServiceOuterClass;
 import io.skerry.proto.stored.Locations;
 import io.skerry.proto.stored.Log;
+import io.skerry.proto.stored.Rollback;
 import io.skerry.proto.stored.Rows;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +68,8 @@ final class MessageFormTest {
           CredentialServiceOuterClass.getDescriptor(),
           GatewayServiceOuterClass.getDescriptor(),
           SyncJobServiceOuterClass.getDescriptor(),
+          RollbackServiceOuterClass.getDescriptor(),
+          Rollback.getDescriptor(),
           PeerServiceOuterClass.getDescriptor(),
           AttributeServiceOuterClass.getDescriptor(),
           BackupServiceOuterClass.getDescriptor(),

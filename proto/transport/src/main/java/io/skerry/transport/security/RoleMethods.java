@@ -18,6 +18,7 @@ final class RoleMethods {
               methods("Namespace", "StatFileSystem"),
               methods("Backup", "List"),
               methods("Store", "ListStores"),
+              methods("Rollback", "ExchangeProgress"),
               methods("SignOn", "DescribeProvider"),
               methods("Key", "ListKeys DescribeCa"),
               methods("Mirror", "ListMirrors"),
@@ -52,6 +53,7 @@ final class RoleMethods {
               methods("Mirror", "AcquireMirror ReportMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots CopyMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),
+              methods("Rollback", "KeepPartnerToken ExchangeProgress"),
               methods("Feed", "Watch"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());

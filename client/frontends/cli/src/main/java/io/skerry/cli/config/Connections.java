@@ -276,6 +276,7 @@ public final class Connections {
         TokenAccess.of(
                 context.processEnvironment(), context.globals().as(), requestedCluster(uriCluster))
             .orElseGet(() -> certificateConfig(select(uriCluster)));
+    config = config.withStateDirectory(context.processEnvironment().stateDirectory());
     Optional<String> site = context.globals().site();
     if (site.isPresent()) {
       config = config.withSite(site.get());

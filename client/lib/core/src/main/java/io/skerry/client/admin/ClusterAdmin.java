@@ -53,6 +53,9 @@ public interface ClusterAdmin {
   /// Returns the operations that carry accounts and policy over mirror links.
   MirroredAccess mirroredAccess();
 
+  /// Returns the operations that follow a rollback of the servers' disks.
+  Rollbacks rollbacks();
+
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
   /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
   /// first 100,000 may then be repeated.

@@ -43,6 +43,7 @@ import java.util.function.Consumer;
 /// @param hardRetries the outage log, if calls retry indefinitely. See [#withHardRetries].
 /// @param followsMirrors whether a user's client follows the primaries of mirrored namespaces
 /// @param locationFile keeps the mirror partners between processes. See [#withLocationFile].
+/// @param progressDirectory see [#withStateDirectory]
 public record ClientConfig(
     String cluster,
     List<String> servers,
@@ -62,7 +63,8 @@ public record ClientConfig(
     boolean followerReads,
     Optional<Consumer<String>> hardRetries,
     boolean followsMirrors,
-    Optional<Path> locationFile) {
+    Optional<Path> locationFile,
+    Optional<Path> progressDirectory) {
   private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int DEFAULT_PARALLELISM = 4;
   private static final long DEFAULT_MEMORY_BYTES = 64L << 20;
@@ -139,6 +141,7 @@ public record ClientConfig(
         false,
         Optional.empty(),
         true,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -173,6 +176,12 @@ public record ClientConfig(
       throw new SkerryException(
           ErrorCode.UNAUTHENTICATED, "", "identity " + dir + ": " + e.getMessage(), e);
     }
+  }
+
+  /// Returns a configuration that keeps a proof of the cluster's progress below this directory. If
+  /// the servers are later started from older disks, they learn that from this client.
+  public ClientConfig withStateDirectory(Path directory) {
+    return with(it -> it.progressDirectory = Optional.of(directory.resolve("progress")));
   }
 
   /// Returns a configuration that reloads the certificate when these files change, and keeps the
@@ -321,12 +330,14 @@ public record ClientConfig(
         it.followerReads,
         it.hardRetries,
         it.followsMirrors,
-        it.locationFile);
+        it.locationFile,
+        it.progressDirectory);
   }
 
   /// A mutable copy for the `with` methods.
   private final class Draft {
     private String cluster = cluster();
+    private Optional<Path> progressDirectory = progressDirectory();
     private List<String> servers = servers();
     private MutualTls tls = tls();
     private String site = site();

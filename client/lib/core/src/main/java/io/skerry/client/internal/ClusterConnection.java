@@ -25,6 +25,7 @@ import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.rpc.CaRotationFollower;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RouteGuard;
+import io.skerry.client.internal.rpc.ProgressWitness;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.client.internal.time.SharedThreads;
@@ -51,6 +52,7 @@ public final class ClusterConnection implements SiteConnection {
   private final Optional<CertificateRenewal> renewal;
   private final Optional<DiskBlockCache> diskCache;
   private final Sessions sessions;
+  private final Optional<ProgressWitness> witness;
   private final Optional<Delegations> delegations;
   private final OpenFileLeaseRenewer openFiles;
   private final StorageNodeTracker nodes;
@@ -94,7 +96,11 @@ public final class ClusterConnection implements SiteConnection {
         cacheEnabled ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
     nodes = new StorageNodeTracker(channels, config.site(), config.rack());
     calls = new MetadataCalls(router, sessions, delegations);
-    cluster = new AdminCalls(calls);
+    witness =
+        config
+            .progressDirectory()
+            .map(it -> new ProgressWitness(router, it.resolve(config.cluster())));
+    cluster = new AdminCalls(calls, witness);
     allocationReleaser = new UnusedAllocationReleaser(calls);
     ContentCalls content = new ContentCalls(calls, allocationReleaser, config.site());
     openFiles = new OpenFileLeaseRenewer(content, threads);
@@ -222,6 +228,10 @@ public final class ClusterConnection implements SiteConnection {
   public void close() {
     // A short-lived client closes before its first poll.
     identity.filter(CaRotationFollower::isBehind).ifPresent(CaRotationFollower::refresh);
+    // After a change, this client may be the only witness of it.
+    witness.ifPresent(
+        sessions.isEmpty() ? ProgressWitness::exchangeIfDue : ProgressWitness::exchange);
+    witness.ifPresent(ProgressWitness::close);
     renewal.ifPresent(CertificateRenewal::close);
     openFiles.close();
     allocationReleaser.close();

@@ -64,6 +64,7 @@ public record ClusterSelection(
             .map(profiles::resolve)
             .orElseGet(new LocalClusterFile(source)::profile)
             .clientConfig(Optional.of(identity))
+            .withStateDirectory(user.stateDirectory())
             .withoutCaches();
     config = site.map(config::withSite).orElse(config);
     return timeoutSeconds.map(Duration::ofSeconds).map(config::withCallTimeout).orElse(config);

@@ -20,6 +20,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.Partners;
 import io.skerry.client.admin.QuorumReport;
+import io.skerry.client.admin.Rollbacks;
 import io.skerry.client.admin.SignOn;
 import io.skerry.client.admin.Stores;
 import io.skerry.client.admin.SyncJobs;
@@ -28,6 +29,7 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.rpc.ProgressWitness;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateGroupRequest;
@@ -71,6 +73,7 @@ import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Implements [ClusterAdmin] with requests to the leader of the root group.
@@ -80,8 +83,10 @@ public final class AdminCalls implements ClusterAdmin {
   private final BackupCalls backups;
   private final Keys keys;
   private final MetadataCalls calls;
+  private final Optional<ProgressWitness> witness;
 
-  public AdminCalls(MetadataCalls calls) {
+  public AdminCalls(MetadataCalls calls, Optional<ProgressWitness> witness) {
+    this.witness = witness;
     this.calls = calls;
     this.backups = new BackupCalls(calls);
     this.keys = new KeyCalls(calls);
@@ -133,6 +138,11 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
+  public Rollbacks rollbacks() {
+    return new RollbackCalls(calls);
+  }
+
+  @Override
   public Partners partners() {
     return new PartnerCalls(calls);
   }
@@ -163,6 +173,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public HealthReport health() throws SkerryException {
+    witness.ifPresent(it -> it.exchange(""));
     return ClusterMapper.health(
         calls.queryCluster(
             ClusterServiceGrpc.getHealthMethod(), HealthRequest.getDefaultInstance()));

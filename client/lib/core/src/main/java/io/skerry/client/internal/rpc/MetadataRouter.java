@@ -25,6 +25,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.net.KnownServers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -308,6 +309,15 @@ public final class MetadataRouter {
   /// Returns the time of the last leader response for a scope.
   public Optional<Long> lastResponseNanos(String scope) {
     return Optional.ofNullable(lastResponseNanos.get(scope));
+  }
+
+  /// Returns the root group's scope if its leader has responded within `maxAge`, or else any scope
+  /// whose leader has.
+  Optional<String> lastRespondingScope(Duration maxAge) {
+    return lastResponseNanos.entrySet().stream()
+        .filter(it -> System.nanoTime() - it.getValue() < maxAge.toNanos())
+        .map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder());
   }
 
   /// Returns the addresses of the known metadata servers.

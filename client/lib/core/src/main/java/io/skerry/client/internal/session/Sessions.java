@@ -212,6 +212,11 @@ public final class Sessions implements AutoCloseable {
     return mirrorFence;
   }
 
+  /// Returns whether no session is open, as in a client that has only read.
+  public boolean isEmpty() {
+    return live.isEmpty();
+  }
+
   public HeldLocks heldLocks() {
     return heldLocks;
   }

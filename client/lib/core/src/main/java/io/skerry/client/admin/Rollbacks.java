@@ -1,0 +1,24 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+
+/// Handles a cluster whose metadata servers were started from older copies of their disks.
+/// [ClusterAdmin#health] reports that, with the revocations to repeat. Thread-safe.
+public interface Rollbacks {
+  /// Accepts the loss of the later changes and resumes garbage collection, which then deletes their
+  /// data. Requires an administrator.
+  ///
+  /// @param force whether to give up the revocations that have not been repeated
+  /// @throws SkerryException NOT_FOUND if no rollback is reported; INVALID_ARGUMENT if revocations
+  ///   remain to be repeated
+  void acknowledge(boolean force) throws SkerryException;
+
+  /// Presents the progress token that another cluster keeps for this one, and replaces it with a
+  /// current one. Requires the two identities of a mirror link.
+  void renewTokenAt(Rollbacks partner) throws SkerryException;
+
+  /// Stores a progress token of the link's other cluster, unless it is empty.
+  ///
+  /// @return the stored token; empty if there is none
+  byte[] keepPartnerToken(byte[] token) throws SkerryException;
+}

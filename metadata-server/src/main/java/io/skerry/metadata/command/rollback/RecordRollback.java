@@ -1,0 +1,91 @@
+package io.skerry.metadata.command.rollback;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.RevocationEntry;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Records the proof of a rollback, which pauses garbage collection. Presenting the same proof
+/// again changes nothing, even after an acknowledgement.
+///
+/// @param evidence one sentence that names the witness
+/// @param provedMillis when the lost state existed
+/// @param witnessed the revocations that the lost state contained
+public record RecordRollback(
+    long nowMillis, String evidence, long provedMillis, RecentRevocations witnessed)
+    implements Command {
+  static final int MAX_EVIDENCE = 8;
+
+  static final String OVERFLOW =
+      "review all users, roles and credentials: more revocations were lost than a witness keeps";
+
+  @Override
+  public Outcome execute(Overlay state) {
+    if (isNew(state)) {
+      state.put(next(state));
+    }
+    return Outcome.done();
+  }
+
+  /// Returns whether the command would change anything.
+  public boolean isNew(StateReader state) {
+    return !next(state).equals(current(state));
+  }
+
+  private static Rollback current(StateReader state) {
+    return state.get(Rollback.singletonKey()).orElse(Rollback.NONE);
+  }
+
+  private Rollback next(StateReader state) {
+    Rollback row = current(state);
+    List<String> all = new ArrayList<>(row.evidence());
+    if (provedMillis > row.acknowledgedMillis()
+        && all.size() < MAX_EVIDENCE
+        && !all.contains(evidence)) {
+      all.add(evidence);
+    }
+    List<RevocationEntry> lost =
+        Stream.concat(row.lost().stream(), lost(state).stream())
+            .distinct()
+            .filter(it -> !row.settled().contains(it))
+            .limit(Rollback.MAX_LOST)
+            .sorted(Comparator.comparingLong(RevocationEntry::number))
+            .toList();
+    boolean first = row.evidence().isEmpty() && !all.isEmpty();
+    return new Rollback(
+        first ? nowMillis : row.detectedMillis(),
+        row.acknowledgedMillis(),
+        all,
+        lost,
+        row.settled());
+  }
+
+  /// Returns the witnessed revocations that this history has neither made nor repeated.
+  private List<RevocationEntry> lost(StateReader state) {
+    List<RevocationEntry> own =
+        state.get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE).entries();
+    List<RevocationEntry> lost = new ArrayList<>(witnessed.entries());
+    lost.removeAll(own);
+    if (lost.isEmpty()) {
+      return lost;
+    }
+    long first = lost.getFirst().number();
+    for (boolean administrative : List.of(true, false)) {
+      List<RevocationEntry> kind = witnessed.ofKind(administrative);
+      if (kind.size() == RecentRevocations.MAX_PER_KIND && lost.contains(kind.getFirst())) {
+        lost.add(new RevocationEntry(kind.getFirst().timeline(), 0, true, OVERFLOW));
+      }
+    }
+    own.stream()
+        .filter(it -> it.number() >= first && !witnessed.entries().contains(it))
+        .forEach(repeated -> lost.removeIf(it -> it.remedy().equals(repeated.remedy())));
+    return lost;
+  }
+}

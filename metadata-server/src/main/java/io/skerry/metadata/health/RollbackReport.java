@@ -1,0 +1,62 @@
+package io.skerry.metadata.health;
+
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.membership.RollbackMonitor;
+import io.skerry.metadata.model.rollback.RevocationEntry;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.raft.rollback.PeerHistories;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Health problems after a rollback (ADR 0055).
+final class RollbackReport {
+  private RollbackReport() {}
+
+  static List<HealthProblem> problems(RootGroupSnapshot snapshot, LocalGroups groups) {
+    List<HealthProblem> problems = new ArrayList<>();
+    Rollback row = snapshot.rollback();
+    if (row.pausesGarbageCollection()) {
+      problems.add(
+          new HealthProblem(
+              ProblemCode.METADATA_ROLLED_BACK,
+              Subject.CLUSTER,
+              "metadata was started from an older copy: " + String.join("; ", row.evidence()),
+              "garbage collection is paused",
+              (row.lost().isEmpty()
+                      ? "no witness knows of a lost revocation; "
+                      : "repeat the revocations that are listed; ")
+                  + "if changes were lost, review file permissions; then run: skerry rollback acknowledge"));
+    }
+    row.lost().stream()
+        .map(RevocationEntry::remedy)
+        .distinct()
+        .map(
+            remedy ->
+                new HealthProblem(
+                    ProblemCode.REVOCATION_LOST,
+                    Subject.CLUSTER,
+                    "a rollback undid a revocation",
+                    "",
+                    remedy))
+        .forEach(problems::add);
+    groups.all().stream()
+        .flatMap(replica -> replica.rollbackFindings().stream())
+        .filter(PeerHistories.Finding::diverged)
+        .map(it -> RollbackMonitor.serverName(snapshot, it))
+        .distinct()
+        .map(
+            name ->
+                new HealthProblem(
+                    ProblemCode.METADATA_DIVERGED,
+                    Subject.metadataServer(name),
+                    "has another history than the other servers, and may have changes that they lost",
+                    "it takes no part in replication or elections",
+                    "stop it, move the group-N directories in its data directory aside, and restart it"))
+        .forEach(problems::add);
+    return problems;
+  }
+}

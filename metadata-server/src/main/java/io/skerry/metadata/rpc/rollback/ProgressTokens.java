@@ -1,0 +1,156 @@
+package io.skerry.metadata.rpc.rollback;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.skerry.metadata.codec.RollbackRows;
+import io.skerry.metadata.command.rollback.RecordRollback;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.RevocationEntry;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.rollback.RevocationRecorder;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.LogPosition;
+import io.skerry.metadata.state.View;
+import io.skerry.proto.stored.ProgressClaim;
+import io.skerry.proto.stored.ProgressToken;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Issues progress tokens to witnesses, and records a rollback if one presents a token for a state
+/// that the cluster no longer includes. Tokens are encrypted, so that a witness can neither forge
+/// them nor read the revocations in them. Thread-safe.
+///
+/// A server that was rolled back to before a rotation of the MAC secret cannot decrypt a token, so
+/// a token also has the succession proofs of the earlier secrets. Only the proof of a server's
+/// newest secret counts, which makes a retired secret useless for raising a false alarm.
+public final class ProgressTokens {
+  static final int MAX_BYTES = 64 << 10;
+
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+
+  public ProgressTokens(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
+  }
+
+  /// Checks the caller's token and returns the next, or an empty one if it is current. An invalid
+  /// token is ignored.
+  ///
+  /// @throws RpcException if the token could not be checked, or its proof could not be recorded;
+  ///   the witness then keeps it
+  public ByteString exchange(ByteString presented) {
+    BlockingPolicy.requireBlockingThread();
+    RootGroupSnapshot rows = resolver.snapshot();
+    if (rows.macSecrets().isEmpty()) {
+      return ByteString.EMPTY;
+    }
+    ProgressToken token = parse(presented);
+    checkSuccession(rows, token);
+    Optional<ProgressClaim> claim =
+        rows.macSecrets().stream()
+            .flatMap(
+                mac -> ProgressCipher.open(keys.progressTokenKey(mac), token.getSealed()).stream())
+            .findFirst();
+    claim.ifPresent(this::check);
+    ProgressClaim current = currentClaim();
+    if (claim.filter(it -> it.getPositionsList().equals(current.getPositionsList())).isPresent()) {
+      return ByteString.EMPTY;
+    }
+    byte[] key = keys.progressTokenKey(KeyRing.signing(rows.macSecrets()));
+    return ProgressToken.newBuilder()
+        .setSealed(ProgressCipher.seal(key, current))
+        .addAllSuccessionProofs(
+            rows.macRotation().successionProofs().stream().map(ByteString::fromHex).toList())
+        .build()
+        .toByteString();
+  }
+
+  private static ProgressToken parse(ByteString token) {
+    try {
+      return ProgressToken.parseFrom(token.size() > MAX_BYTES ? ByteString.EMPTY : token);
+    } catch (InvalidProtocolBufferException e) {
+      return ProgressToken.getDefaultInstance();
+    }
+  }
+
+  private ProgressClaim currentClaim() {
+    ProgressClaim.Builder claim = ProgressClaim.newBuilder().setIssuedMillis(mutations.nowMillis());
+    for (GroupReplica replica : resolver.groups().all()) {
+      try (View view = replica.appliedView()) {
+        claim.addPositions(RollbackRows.message(LogPosition.of(view)));
+        view.get(RecentRevocations.singletonKey())
+            .map(RollbackRows::message)
+            .ifPresent(claim::setRevocations);
+      }
+    }
+    return claim.build();
+  }
+
+  private void check(ProgressClaim claim) {
+    // The root group comes first, so a data group that was lost entirely is never looked up.
+    for (int group = 0; group < claim.getPositionsCount(); group++) {
+      if (isLost(group, RollbackRows.position(claim.getPositions(group)))) {
+        record(
+            "%s has proof of changes until %s"
+                .formatted(witness(), Instant.ofEpochSecond(claim.getIssuedMillis() / 1_000)),
+            claim.getIssuedMillis(),
+            RollbackRows.recent(claim.getRevocations()));
+        return;
+      }
+    }
+  }
+
+  /// Asks a quorum only if the local replica does not include the position, since it may lag.
+  private boolean isLost(int group, LogPosition position) {
+    GroupReplica replica = resolver.replica(group);
+    return !replica.readApplied(position::isIncludedIn)
+        && !calls.readConfirmed(replica, position::isIncludedIn);
+  }
+
+  private void checkSuccession(RootGroupSnapshot rows, ProgressToken token) {
+    Secret newest = rows.newestMacSecret();
+    byte[] proof = keys.successionProof(newest);
+    if (token.getSuccessionProofsList().stream()
+            .anyMatch(it -> MessageDigest.isEqual(proof, it.toByteArray()))
+        && resolver.linearizableSnapshot().newestMacSecret().version() == newest.version()) {
+      // The proof has no time, so its entry is what keeps it from being used twice.
+      var entry = new RevocationEntry(-newest.version(), 0, true, RevocationRecorder.ROTATE_MAC);
+      Rollback known = resolver.snapshot().rollback();
+      if (!known.lost().contains(entry) && !known.settled().contains(entry)) {
+        record(
+            witness() + " has proof of a later MAC secret, which hides the revocations that it saw",
+            mutations.nowMillis(),
+            new RecentRevocations(List.of(entry)));
+      }
+    }
+  }
+
+  private static String witness() {
+    return RequestResolver.identity().principal();
+  }
+
+  private void record(String evidence, long provedMillis, RecentRevocations witnessed) {
+    var command = new RecordRollback(mutations.nowMillis(), evidence, provedMillis, witnessed);
+    if (resolver.groups().root().readApplied(command::isNew)) {
+      mutations.submitWithoutSession(resolver.root(), Caller.SERVICE, command);
+      Audit.record(witness(), "RecordRollback " + evidence, "done");
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package io.skerry.metadata.rules.rollback;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.IdentityProvider;
+import io.skerry.metadata.model.account.RevokedCredential;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Derives [RecentRevocations] from the row changes of the root group, so that no command can omit
+/// one.
+public final class RevocationRecorder {
+  public static final String ROTATE_MAC = "skerry key rotate --mac";
+
+  private static final int MAX_REMEDY_CHARS = 300;
+
+  private static final List<Table> TABLES =
+      List.of(
+          Table.USER,
+          Table.USER_GROUP,
+          Table.NAMESPACE,
+          Table.NODE,
+          Table.CREDENTIAL,
+          Table.IDENTITY_PROVIDER,
+          Table.MASTER_KEY,
+          Table.SECRET);
+
+  private final Overlay state;
+  private final List<String> remedies = new ArrayList<>();
+
+  private RevocationRecorder(Overlay state) {
+    this.state = state;
+  }
+
+  /// Records the revocations among a command's changes, and settles the lost ones that they repeat.
+  ///
+  /// @param signOut whether ended browser sessions are routine
+  public static void apply(Overlay state, Caller caller, boolean signOut) {
+    List<RowKey<?>> keys = new ArrayList<>();
+    TABLES.forEach(table -> keys.addAll(state.changed(table).keySet()));
+    // Data groups have copies of some of these rows, but no secrets.
+    if (keys.isEmpty() || state.scan(Secret.of(Secret.Kind.MAC), 1).isEmpty()) {
+      return;
+    }
+    RevocationRecorder recorder = new RevocationRecorder(state);
+    for (RowKey<?> key : keys) {
+      state
+          .before(key)
+          .filter(
+              row ->
+                  !(signOut && row instanceof Credential it && it.kind() == CredentialKind.SESSION))
+          .ifPresent(row -> recorder.compare(row, state.get(key).orElse(null)));
+      if (key.table() == Table.MASTER_KEY) {
+        recorder.add("skerry key rotate --master");
+      } else if (state.get(key).orElse(null) instanceof Secret secret
+          && secret.kind() == Secret.Kind.MAC
+          && secret.version() > 1
+          && state.before(key).isEmpty()) {
+        recorder.add(ROTATE_MAC);
+      }
+    }
+    recorder.store(caller.isAdministrator());
+  }
+
+  private void store(boolean administrative) {
+    if (remedies.isEmpty()) {
+      return;
+    }
+    long timeline = state.counter(Counter.Kind.TIMELINE, 0);
+    RecentRevocations recent =
+        state.get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE);
+    for (String remedy : remedies) {
+      recent = recent.plus(timeline, administrative, remedy);
+    }
+    state.put(recent);
+    state
+        .get(Rollback.singletonKey())
+        .filter(row -> !row.lost().isEmpty())
+        .ifPresent(row -> state.put(row.settle(it -> remedies.contains(it.remedy()))));
+  }
+
+  private void add(String remedy) {
+    // The ellipsis makes a truncated command fail.
+    remedies.add(
+        remedy.length() > MAX_REMEDY_CHARS
+            ? remedy.substring(0, MAX_REMEDY_CHARS) + "..."
+            : remedy);
+  }
+
+  private void compare(Row before, @Nullable Row after) {
+    switch (before) {
+      case User user when after instanceof User changed -> compareUsers(user, changed);
+      case User user when !user.isMirror() -> add("skerry user delete " + user.name());
+      case UserGroup group when after == null && !isDeletedUser(group.name()) ->
+          add("skerry group delete " + group.name());
+      case Namespace old when after instanceof Namespace changed -> compareNamespaces(old, changed);
+      case Namespace old -> add("skerry namespace delete " + old.name() + " --recursive");
+      case Node node
+          when after instanceof Node changed
+              && changed.revokedAtMillis() > node.revokedAtMillis() ->
+          add("skerry node revoke " + node.name());
+      case Credential credential when after == null && isRevokedDirectly(credential) ->
+          add("skerry " + commandOf(credential.kind()) + " revoke " + credential.id());
+      case IdentityProvider _ when after == null -> add("skerry sso remove");
+      default -> {}
+    }
+  }
+
+  private boolean isDeletedUser(String name) {
+    return state.before(User.key(name)).isPresent() && state.get(User.key(name)).isEmpty();
+  }
+
+  /// Excludes the credentials that expired, or that end with their user or device.
+  private boolean isRevokedDirectly(Credential credential) {
+    return isRevokedNow(credential.id())
+        && (credential.kind() == CredentialKind.DEVICE
+            || !isRevokedNow(credential.terms().createdBy()));
+  }
+
+  private boolean isRevokedNow(String id) {
+    return state.changed(Table.REVOKED_CREDENTIAL).values().stream()
+        .anyMatch(row -> row.orElse(null) instanceof RevokedCredential it && it.id().equals(id));
+  }
+
+  private static String commandOf(CredentialKind kind) {
+    return switch (kind) {
+      case TOKEN -> "token";
+      case DEVICE, SESSION -> "device";
+      case S3_KEY -> "s3 key";
+      case LINK -> "share";
+      case WORKLOAD -> "workload";
+    };
+  }
+
+  private void compareUsers(User before, User after) {
+    String name = after.name();
+    if (after.revokedAtMillis() > before.revokedAtMillis()) {
+      add(after.isMirror() ? "skerry mirror revoke mirror/" + name : "skerry user revoke " + name);
+    }
+    // The deletion of a group also removes its members.
+    if (before.groups().stream()
+        .anyMatch(gid -> !after.groups().contains(gid) && groupName(gid).isPresent())) {
+      add(
+          "skerry user groups "
+              + name
+              + ' '
+              + list(after.groups().stream().flatMap(gid -> groupName(gid).stream())));
+    }
+    if (!new HashSet<>(after.impersonatedUids()).containsAll(before.impersonatedUids())) {
+      Stream<String> ranges = after.impersonatedUids().stream().map(RevocationRecorder::format);
+      add("skerry user impersonate " + name + ' ' + list(ranges));
+    }
+  }
+
+  private static String format(IdRange range) {
+    return Integer.toUnsignedString(range.first()) + '-' + Integer.toUnsignedString(range.last());
+  }
+
+  private static String list(Stream<String> items) {
+    String text = items.collect(Collectors.joining(","));
+    return text.isEmpty() ? "none" : text;
+  }
+
+  private void compareNamespaces(Namespace before, Namespace after) {
+    String name = after.name();
+    if (after.isErased() && !before.isErased()) {
+      add("skerry key erase /%s --confirm %s".formatted(name, name));
+    } else if (after.keyVersion() > before.keyVersion()) {
+      add("skerry key rotate /" + name);
+    }
+    Roles old = before.roles();
+    Roles roles = after.roles();
+    if (!roles.defaultRole().includes(old.defaultRole())) {
+      add("skerry namespace grant %s everybody %s".formatted(name, roles.defaultRole()));
+    }
+    old.users()
+        .forEach((uid, role) -> compareRoles(name, Share.Grantee.user(uid), role, roles.users()));
+    old.groups()
+        .forEach((gid, role) -> compareRoles(name, Share.Grantee.group(gid), role, roles.groups()));
+    if (old.linksAllowed() && !roles.linksAllowed()) {
+      add("skerry namespace set %s links=forbidden".formatted(name));
+    }
+    for (Share share : old.shares()) {
+      Optional<Share> current = roles.share(share.directory(), share.grantee());
+      if (!share.hasEnded() && current.filter(it -> it.role().includes(share.role())).isEmpty()) {
+        // Only the namespace's own metadata group knows the path.
+        granteeName(share.grantee())
+            .map(
+                it ->
+                    "%s the share of %s on the directory with inode %s in /%s"
+                        .formatted(
+                            current.isEmpty() ? "remove" : "reduce", it, share.directory(), name))
+            .ifPresent(this::add);
+      }
+    }
+  }
+
+  private void compareRoles(
+      String namespace,
+      Share.Grantee grantee,
+      NamespaceRole old,
+      Map<Integer, NamespaceRole> roles) {
+    NamespaceRole role = roles.getOrDefault(grantee.id(), NamespaceRole.NONE);
+    if (!role.includes(old)) {
+      granteeName(grantee)
+          .ifPresent(it -> add("skerry namespace grant %s %s %s".formatted(namespace, it, role)));
+    }
+  }
+
+  /// Returns empty for a deleted account, whose deletion is recorded instead.
+  private Optional<String> granteeName(Share.Grantee grantee) {
+    if (grantee.tag() == Acl.Tag.GROUP) {
+      return groupName(grantee.id()).map(name -> "group:" + name);
+    }
+    return state.scanAll(User.all()).stream()
+        .filter(user -> user.uid() == grantee.id() && !user.isMirror())
+        .map(user -> "user:" + user.name())
+        .findFirst();
+  }
+
+  private Optional<String> groupName(int gid) {
+    return state.scanAll(UserGroup.all()).stream()
+        .filter(group -> group.gid() == gid)
+        .map(UserGroup::name)
+        .findFirst();
+  }
+}
