@@ -37,7 +37,7 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
 
   /// Returns the name of the server that a finding is about, or else its address.
   public static String serverName(RootGroupSnapshot rows, PeerHistories.Finding finding) {
-    return rows.peers().stream()
+    return rows.peersIncludingRemoved().stream()
         .filter(peer -> peer.address().equals(finding.address()))
         .map(Peer::name)
         .findFirst()

@@ -454,6 +454,10 @@ public final class GroupReplica implements AutoCloseable {
     }
   }
 
+  ReplicaVerifier verifier() {
+    return verifier;
+  }
+
   private PeerHistories.LogEnd durableLogEnd() {
     long index = log.getLastLogIndex();
     LogEntry last = index < log.getFirstLogIndex() ? null : log.getEntry(index);

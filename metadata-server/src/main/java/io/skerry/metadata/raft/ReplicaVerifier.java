@@ -40,6 +40,9 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
   /// Applies while a peer is unconfirmed; the start of a replica waits for it.
   private static final long RETRY_MILLIS = 100;
 
+  /// A peer that stays down starts the exchange itself when it returns.
+  private static final int MAX_QUICK_RETRIES = 30;
+
   /// Applies while the log grows. A copy that is younger than this may not be detected.
   private static final long BUSY_MILLIS = 1_000;
 
@@ -71,7 +74,8 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
   private long savedMillis;
   private Optional<CompletableFuture<?>> resynchronizing = Optional.empty();
 
-  private record Sent(long index, long atMillis) {}
+  /// @param index the applied index that the peer was told; -1 while it is unconfirmed
+  private record Sent(long index, long atMillis, int retries) {}
 
   /// Admits nothing until [#start].
   ReplicaVerifier(
@@ -159,6 +163,14 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
     }
   }
 
+  /// Returns the index that a peer last reported, or 0.
+  long rememberedIndex(String peer) {
+    return histories()
+        .remembered()
+        .getOrDefault(peer, PeerProgress.getDefaultInstance())
+        .getIndex();
+  }
+
   List<PeerHistories.Finding> findings() {
     PeerHistories known = histories;
     return known == null ? List.of() : known.findings();
@@ -191,20 +203,9 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
     targets.addAll(replica.learners());
     targets.addAll(refused);
     targets.remove(settings.self());
-    long index = replica.appliedIndex();
-    boolean settled = true;
+    boolean settled = !voters.isEmpty(); // a joining replica is about to learn of its peers
     for (String peer : targets) {
-      boolean urgent = refused.remove(peer) || !known.isSettled(peer);
-      settled &= !urgent;
-      Sent last = sent.get(peer);
-      long interval =
-          last != null && last.index() == index && !known.isFenced() ? IDLE_MILLIS : BUSY_MILLIS;
-      if ((last == null || nowMillis - last.atMillis() >= (urgent ? RETRY_MILLIS : interval))
-          && !inFlight.contains(peer)) {
-        sent.put(
-            peer, new Sent(known.isSettled(peer) && !known.isFenced() ? index : -1, nowMillis));
-        send(peer, /* again= */ !known.isSettled(peer));
-      }
+      settled &= sendIfDue(known, peer, nowMillis);
     }
     if (known.isFenced() && resynchronizing.filter(it -> !it.isDone()).isEmpty()) {
       resynchronizing = Optional.of(replica.confirmedView().thenAccept(this::onResynchronized));
@@ -213,6 +214,25 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
       savedMillis = save(known) ? nowMillis : savedMillis;
     }
     return settled;
+  }
+
+  /// Returns false if the peer needs another attempt soon.
+  private boolean sendIfDue(PeerHistories known, String peer, long nowMillis) {
+    Sent last = sent.getOrDefault(peer, new Sent(-1, nowMillis - IDLE_MILLIS, 0));
+    boolean settled = known.isSettled(peer);
+    boolean waiting = refused.contains(peer) || !settled || known.isFenced();
+    boolean urgent = waiting && last.retries() < MAX_QUICK_RETRIES;
+    long index = replica.appliedIndex();
+    long interval = waiting || last.index() != index ? BUSY_MILLIS : IDLE_MILLIS;
+    if (nowMillis - last.atMillis() >= (urgent ? RETRY_MILLIS : interval)
+        && !inFlight.contains(peer)) {
+      refused.remove(peer);
+      sent.put(
+          peer,
+          waiting ? new Sent(-1, nowMillis, last.retries() + 1) : new Sent(index, nowMillis, 0));
+      send(peer, /* again= */ !settled);
+    }
+    return !urgent;
   }
 
   /// @param again whether to follow up at once, because the first exchange confirms only one side

@@ -184,12 +184,6 @@ public final class GroupCalls {
         replica, () -> await(readAsync(replica, checkingConflicts(query), scanners), replica));
   }
 
-  /// Performs a read that a quorum confirms. Requires a thread that may block.
-  public <R> R readConfirmed(GroupReplica replica, Query<R> query) {
-    BlockingPolicy.requireBlockingThread();
-    return await(replica.confirmedView().thenApply(view -> execute(view, query)), replica);
-  }
-
   private static <R> CompletableFuture<R> readAsync(
       GroupReplica replica, Query<R> query, Executor threads) {
     // A call that has timed out holds no permit, so its query must not keep the pool busy.

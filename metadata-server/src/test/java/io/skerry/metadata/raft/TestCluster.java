@@ -4,10 +4,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.rollback.Timeline;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.View;
@@ -69,6 +71,22 @@ final class TestCluster {
         Files.delete(path);
       }
     }
+  }
+
+  /// Copies the directory of a stopped server, and returns the copy.
+  Path copy(int server) throws IOException {
+    Path copy = Files.createTempDirectory(directory, "copy").resolve("group");
+    try (Stream<Path> paths = Files.walk(directory(server))) {
+      for (Path path : paths.toList()) {
+        Files.copy(path, copy.resolve(directory(server).relativize(path)));
+      }
+    }
+    return copy;
+  }
+
+  void restore(int server, Path copy) throws IOException {
+    wipe(server);
+    Files.move(copy, directory(server));
   }
 
   Path directory(int server) {
@@ -162,6 +180,11 @@ final class TestCluster {
         rows.addAll(view.scan(RowRange.all(table, new byte[0]), Integer.MAX_VALUE));
       }
     }
+    // Each term adds these.
+    rows.removeIf(
+        row ->
+            row instanceof Timeline
+                || (row instanceof Counter it && it.kind() != Counter.Kind.UID));
     return rows;
   }
 }

@@ -258,6 +258,7 @@ final class VoterChangeTest {
       start(server, List.of());
       changeVoter(true, server, 0, 1);
     }
+    await().atMost(TIMEOUT).until(() -> replica(2).latestVoters().size() == 3);
     stop(0);
     commit("acknowledged", 1, 1, 2);
     Directories.delete(directory.resolve("m0"));

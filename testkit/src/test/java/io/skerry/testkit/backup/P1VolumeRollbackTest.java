@@ -6,21 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.metadata.store.Directories;
-import io.skerry.testkit.cluster.ClusterNode;
-import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.mirror.LinkDirectory;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.mirror.TwoSites;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A metadata server refuses to run if its volume is missing or was rolled back to a snapshot (ADR
-/// 0027).
+/// A metadata server refuses to run without its volume. If the volume was rolled back, its
+/// witnesses report that, and the newer data is kept until an administrator gives it up (ADR 0055).
 @Tag("e2e")
 class P1VolumeRollbackTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -29,65 +31,77 @@ class P1VolumeRollbackTest {
   @TempDir Path directory;
 
   @Test
-  void missingOrRolledBackMetadataIsNotServed() throws Exception {
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            new ClusterSpec(1, 3, 1, "256m").withProcesses("m1"), directory.resolve("cluster"))) {
-      ClusterNode server = cluster.server("m1");
-      Path data = server.directory().resolve("data");
+  void aNodeAndTheMirrorPartnerReportARollback() throws Exception {
+    try (TwoSites sites = new TwoSites(directory)) {
+      LocalCluster cluster = sites.a().cluster();
+      Skerry admin = sites.a().admin();
+      Path link = sites.mirror("kept");
+      Path data = cluster.server("m1").directory().resolve("data");
       cluster.kill("m1");
       Path snapshot = Files.move(data, directory.resolve("snapshot"));
-      assertRefused(server, "mount its volume");
+      String refusal = cluster.server("m1").startExpectingFailure().stderr().toString();
+      assertTrue(refusal.contains("mount its volume"), refusal);
+
       Directories.copy(snapshot, data);
       cluster.restart("m1");
-      advanceLog(cluster);
+      Contents.write(admin.files(), "/demo/later", CONTENT);
+      admin.cluster().revokeUser("bob");
+      sites.startService(link);
+      Path token = cluster.server("s1").directory().resolve("data/progress");
+      try (Skerry partner = Skerry.connect(LinkDirectory.read(link).remote().config())) {
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> partner.cluster().rollbacks().keepPartnerToken(new byte[0]).length > 0);
+      }
+      sites.stopService(link);
+      FileTime now = FileTime.from(Instant.now());
+      await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(now) > 0);
 
       cluster.killAll();
-      Path newest = Files.move(data, directory.resolve("newest"));
-      Files.move(snapshot, data);
+      restore(cluster, snapshot);
       cluster.restart("s1");
-      assertRefused(server, "node s1 has proof that it had reached index");
-      assertRefused(server, "see " + data.resolve("set-back"));
+      awaitProblem(admin, "storage/s1 has proof");
+      sites.startService(link);
+      awaitProblem(admin, "mirror/");
+      awaitProblem(admin, "skerry user revoke bob");
+      sites.stopService(link);
 
-      Files.move(data, snapshot);
-      Directories.copy(newest, data);
-      cluster.restart("m1");
-      cluster.restart("s2");
-      try (Skerry admin = cluster.connect("admin")) {
-        assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/later"));
-        admin.cluster().keys().rotateMac(Duration.ZERO);
-        admin.cluster().keys().retireMac(/* force= */ true);
-        await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
-      }
-      Path tokenFile = cluster.server("s1").directory().resolve("data/mark-1");
-      await().atMost(TIMEOUT).until(() -> Files.size(tokenFile) > Long.BYTES + 32);
+      // The chunk of the lost file is an orphan now.
+      Contents.write(admin.files(), "/demo/other", CONTENT);
+      await().atMost(TIMEOUT).during(Duration.ofSeconds(5)).until(() -> deleted(cluster) == 0);
+      admin.cluster().revokeUser("bob");
+      admin.cluster().rollbacks().acknowledge(/* force= */ false);
+      await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0);
+      assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/other"));
 
+      admin.cluster().keys().rotateMac(Duration.ZERO);
+      admin.cluster().keys().retireMac(/* force= */ true);
+      await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
       cluster.kill("m1");
-      Files.move(data, directory.resolve("rotated"));
-      Files.move(newest, data);
-      cluster.kill("s2");
-      assertRefused(server, "has proof that it had been rotated");
+      restore(cluster, snapshot);
+      awaitProblem(admin, "skerry key rotate --mac");
     }
   }
 
-  /// Appends more log entries than a restart does, and waits until s1 has saved a progress token
-  /// that covers them.
-  private static void advanceLog(LocalCluster cluster) throws IOException {
-    Path tokenFile = cluster.server("s1").directory().resolve("data/mark-1");
-    try (Skerry admin = cluster.connect("admin")) {
-      Contents.write(admin.files(), "/demo/later", CONTENT);
-      for (int i = 0; i < 200; i++) {
-        admin.files().createDirectory("/demo/d" + i, 0755);
-      }
-    }
+  private void restore(LocalCluster cluster, Path snapshot) throws IOException {
+    Path data = cluster.server("m1").directory().resolve("data");
+    Files.move(data, Files.createTempDirectory(directory, "lost").resolve("data"));
+    Directories.copy(snapshot, data);
+    cluster.restart("m1");
+  }
+
+  private static double deleted(LocalCluster cluster) {
+    return StatusPages.metric(cluster, "s1", "skerry_storage_chunks_deleted");
+  }
+
+  private static void awaitProblem(Skerry admin, String text) {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(() -> ByteBuffer.wrap(Files.readAllBytes(tokenFile)).getLong() > 200);
-  }
-
-  private static void assertRefused(ClusterNode server, String reason) {
-    String stderr = server.startExpectingFailure().stderr().toString();
-    assertTrue(stderr.contains(reason), stderr);
+        .untilAsserted(
+            () -> {
+              String problems = admin.cluster().health().problems().toString();
+              assertTrue(problems.contains(text), problems);
+            });
   }
 }

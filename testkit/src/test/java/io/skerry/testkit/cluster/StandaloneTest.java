@@ -15,6 +15,7 @@ import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.metadata.store.Directories;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.RefusalCode;
@@ -163,6 +164,46 @@ class StandaloneTest {
       assertEquals("S3 endpoint: " + endpoint, server.gatewayStatus().getFirst());
       assertTrue(server.gatewayStatus().getLast().startsWith("Console: http://127.0.0.1:"));
       revokeGateway(); // it has a new identity
+    }
+  }
+
+  @Test
+  void p2ARestoredDirectoryReusesNoVersionAndAClientReportsTheRollback() throws Exception {
+    Files.writeString(home.resolve("text"), "text");
+    try (StandaloneServer server = open(onPort(0))) {
+      server.start();
+      cli().succeed("put", "text", "/data/f");
+      cli().succeed("user", "create", "bob");
+      cli().succeed("namespace", "grant", "data", "user:bob", "owner");
+    }
+    Directories.copy(dir(), home.resolve("copy"));
+    String seen;
+    try (StandaloneServer server = open(STORED)) {
+      server.start();
+      assertTrue(cli().succeed("health").contains("status: ok"), "a restart is no rollback");
+      cli().succeed("put", "-f", "text", "/data/f");
+      seen = cli().succeed("stat", "--format=%V", "/data/f");
+      cli().succeed("namespace", "grant", "data", "user:bob", "reader");
+      cli().succeed("user", "revoke", "bob");
+    }
+    Files.move(dir(), home.resolve("lost"));
+    Files.move(home.resolve("copy"), dir());
+
+    try (StandaloneServer server = open(STORED)) {
+      server.start();
+      cli().succeed("put", "-f", "text", "/data/f");
+      assertEquals(
+          1, cli().run(List.of("put", "-f", "--if-version", seen, "text", "/data/f")).exitCode());
+
+      String health = cli().run(List.of("health")).out();
+      assertTrue(health.contains("garbage collection is paused"), health);
+      assertEquals(1, cli().run(List.of("rollback", "acknowledge")).exitCode());
+      for (String command : List.of("namespace grant data user:bob reader", "user revoke bob")) {
+        assertTrue(health.contains("skerry " + command), health);
+        cli().succeed(command.split(" "));
+      }
+      cli().succeed("rollback", "acknowledge");
+      assertTrue(cli().succeed("health").contains("status: ok"));
     }
   }
 

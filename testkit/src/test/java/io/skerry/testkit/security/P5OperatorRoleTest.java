@@ -58,6 +58,7 @@ class P5OperatorRoleTest {
       KeyService/ListKeys
       MirrorService/ListMirrors
       PartnerService/LocateNamespaces
+      RollbackService/ExchangeProgress
       SignOnService/DescribeProvider
       StoreService/ListStores
       SyncJobService/ListSyncJobs

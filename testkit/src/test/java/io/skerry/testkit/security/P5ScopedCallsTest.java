@@ -84,6 +84,7 @@ class P5ScopedCallsTest {
           "CredentialService/FindConsole",
           "CredentialService/ListCredentials",
           "LinkService/ListLinks",
+          "RollbackService/ExchangeProgress",
           "PartnerService/LocateNamespaces");
 
   /// These can succeed although the request names a file outside: they ignore it, or report an

@@ -15,7 +15,6 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -104,7 +103,6 @@ class SyncOutageTest {
     cluster.killAll();
     Files.move(disk, directory.resolve("lost"));
     Files.move(copy, disk);
-    deleteProgressTokens(cluster);
     cluster.restart("m1");
     STORAGE.forEach(cluster::restart);
     cluster.awaitLeader(1);
@@ -118,19 +116,6 @@ class SyncOutageTest {
       assertEquals("late", Files.readString(folder.file("late")));
       assertEquals(4, admin.files().stat(ROOT + "/late").size());
       assertTrue(Files.isDirectory(folder.file("d0")));
-    }
-  }
-
-  /// Leaves the detection to the client: a storage node's token would stop the metadata server.
-  private static void deleteProgressTokens(LocalCluster cluster) throws IOException {
-    for (String node : STORAGE) {
-      try (Stream<Path> paths = Files.walk(cluster.server(node).directory())) {
-        for (Path path : paths.toList()) {
-          if (path.getFileName().toString().startsWith("mark-")) {
-            Files.delete(path);
-          }
-        }
-      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.Rollbacks;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.ChangeTracker.Backlog;
 import io.skerry.mirror.MirrorPlanner.Action;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 final class LinkSession implements Closeable {
   private static final long POLL_MILLIS = 500;
   private static final long ACCESS_MILLIS = 1_500;
+  private static final long WITNESS_MILLIS = 10_000;
   private static final long JOIN_MILLIS = 2_000;
 
   private final Link link;
@@ -209,6 +211,7 @@ final class LinkSession implements Closeable {
           }
         });
     repeat("sites", this::relaySites);
+    repeat("witness", this::renewProgressTokens);
     repeat(
         "verifier",
         () -> {
@@ -249,6 +252,19 @@ final class LinkSession implements Closeable {
   private void copyWithAccess(Side source) throws IOException {
     rounds.copy(source);
     access.exchange();
+  }
+
+  /// Makes each cluster a witness of the other, which can prove a rollback there (ADR 0055).
+  private void renewProgressTokens() throws InterruptedException {
+    for (Side side : Side.values()) {
+      try {
+        Rollbacks partner = link.on(side.other()).client().cluster().rollbacks();
+        link.on(side).client().cluster().rollbacks().renewTokenAt(partner);
+      } catch (SkerryException e) {
+        // The monitors report a side that does not respond.
+      }
+    }
+    Thread.sleep(WITNESS_MILLIS);
   }
 
   private void relaySites() throws InterruptedException {

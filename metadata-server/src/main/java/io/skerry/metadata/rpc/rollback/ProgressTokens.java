@@ -27,6 +27,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// Issues progress tokens to witnesses, and records a rollback if one presents a token for a state
 /// that the cluster no longer includes. Tokens are encrypted, so that a witness can neither forge
@@ -38,14 +39,15 @@ import java.util.Optional;
 public final class ProgressTokens {
   static final int MAX_BYTES = 64 << 10;
 
+  /// Short, because a storage node's heartbeat waits for it.
+  private static final long CONFIRM_MILLIS = 750;
+
   private final RequestResolver resolver;
-  private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
 
   public ProgressTokens(HandlerDependencies shared) {
     this.resolver = shared.resolver();
-    this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
   }
@@ -120,8 +122,19 @@ public final class ProgressTokens {
   /// Asks a quorum only if the local replica does not include the position, since it may lag.
   private boolean isLost(int group, LogPosition position) {
     GroupReplica replica = resolver.replica(group);
-    return !replica.readApplied(position::isIncludedIn)
-        && !calls.readConfirmed(replica, position::isIncludedIn);
+    if (replica.readApplied(position::isIncludedIn)) {
+      return false;
+    }
+    CompletableFuture<Boolean> included =
+        replica
+            .confirmedView()
+            .thenApply(
+                view -> {
+                  try (view) {
+                    return position.isIncludedIn(view);
+                  }
+                });
+    return !GroupCalls.await(included, replica, CONFIRM_MILLIS);
   }
 
   private void checkSuccession(RootGroupSnapshot rows, ProgressToken token) {

@@ -143,6 +143,7 @@ final class RaftTransportTest {
         Set.of(
             "AppendEntries",
             "AppendStream",
+            "ExchangeStatus",
             "GetFile",
             "InstallSnapshot",
             "Ping",
