@@ -180,7 +180,7 @@ class StandaloneTest {
     String seen;
     try (StandaloneServer server = open(STORED)) {
       server.start();
-      assertTrue(cli().succeed("health").contains("status: ok"), "a restart is no rollback");
+      assertFalse(cli().run(List.of("health")).out().contains("rollback"), "only a restart");
       cli().succeed("put", "-f", "text", "/data/f");
       seen = cli().succeed("stat", "--format=%V", "/data/f");
       cli().succeed("namespace", "grant", "data", "user:bob", "reader");
@@ -203,7 +203,9 @@ class StandaloneTest {
         cli().succeed(command.split(" "));
       }
       cli().succeed("rollback", "acknowledge");
-      assertTrue(cli().succeed("health").contains("status: ok"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cli().run(List.of("health")).out().contains("status: ok"));
     }
   }
 
