@@ -57,6 +57,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case COUNTER ->
           Optional.of((Counter) row)
               .filter(r -> r.kind() != Counter.Kind.RETAINED_BYTES)
+              .filter(r -> r.kind() != Counter.Kind.STORE_ROLLBACK)
               .map(r -> new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
       case MAP_VERSION -> Optional.of(new MapVersion(((MapVersion) row).version() + GAP));
       // The restored cluster has different metadata servers.
@@ -160,7 +161,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
-      case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES -> 0;
+      case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES, STORE_ROLLBACK -> 0;
       case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
       case BACKUP_INTERVAL, BACKUP_KEEP, BACKUP_STORE, LAST_BACKUP, STORE, RELOCATIONS -> 0;
       case TRASH, TRASH_TRIMMED, TRASH_EVICTION, RECLAIMING_SPACE -> 0;

@@ -21,11 +21,18 @@ public final class RollbackRows {
   private RollbackRows() {}
 
   static MessageLite message(Timeline r) {
-    return TimelineRow.newBuilder().setId(r.id()).setLastIndex(r.lastIndex()).build();
+    return TimelineRow.newBuilder()
+        .setId(r.id())
+        .setLastIndex(r.lastIndex())
+        .setLastChunk(r.lastChunk())
+        .setSkippedThrough(r.skippedThrough())
+        .setEndedMillis(r.endedMillis())
+        .build();
   }
 
   static Row timeline(TimelineRow r) {
-    return new Timeline(r.getId(), r.getLastIndex());
+    return new Timeline(
+        r.getId(), r.getLastIndex(), r.getLastChunk(), r.getSkippedThrough(), r.getEndedMillis());
   }
 
   public static RecentRevocationsRow message(RecentRevocations r) {

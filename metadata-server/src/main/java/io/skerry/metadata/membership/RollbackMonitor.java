@@ -5,6 +5,7 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.raft.GroupReplica;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Records on the root group's leader what the replicas have found out about each other (ADR 0055).
+/// Records on the root group's leader the rollbacks that replicas and stores reveal (ADR 0055).
 public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, InstantSource clock) {
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     GroupReplica root = groups.root();
@@ -25,13 +26,22 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
                     ? "server %s has changes that the others lack"
                     : "server %s had lost entries, and was kept from voting until it caught up")
                 .formatted(serverName(rootCache.current(), finding));
-        var command =
-            new RecordRollback(
-                clock.millis(), evidence, finding.atMillis(), RecentRevocations.NONE);
-        if (root.readApplied(command::isNew)) {
-          ServiceCommands.submit(root, command);
-        }
+        record(evidence, finding.atMillis());
       }
+      long storeMillis = replica.readApplied(view -> view.counter(Counter.Kind.STORE_ROLLBACK, 0));
+      if (storeMillis > 0) {
+        record(
+            "an external store has packs of lost changes, and may have newer backups", storeMillis);
+      }
+    }
+  }
+
+  private void record(String evidence, long provedMillis)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    var command =
+        new RecordRollback(clock.millis(), evidence, provedMillis, RecentRevocations.NONE);
+    if (groups.root().readApplied(command::isNew)) {
+      ServiceCommands.submit(groups.root(), command);
     }
   }
 

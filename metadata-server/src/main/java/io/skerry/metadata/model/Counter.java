@@ -100,7 +100,10 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// The value above which that timeline issues IDs. It grows with the time between timelines.
     ID_CLOCK(87),
     /// The highest inode number, in any namespace, that earlier timelines issued.
-    INHERITED_INODES(88);
+    INHERITED_INODES(88),
+    /// The time of the latest rollback that packs in an external store prove, in epoch
+    /// milliseconds.
+    STORE_ROLLBACK(89);
 
     private final int number;
 

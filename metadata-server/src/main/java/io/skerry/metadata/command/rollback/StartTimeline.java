@@ -28,9 +28,6 @@ public record StartTimeline(long id, long appliedIndex, long nowMillis) implemen
   @Override
   public Outcome execute(Overlay state) {
     long previous = state.counter(Counter.Kind.TIMELINE, 0);
-    if (previous != 0) {
-      state.put(new Timeline(previous, appliedIndex));
-    }
     state.put(new Counter(Counter.Kind.TIMELINE, 0, id));
     long startedMillis = state.counter(Counter.Kind.TIMELINE_STARTED, 0);
     long ticks =
@@ -39,6 +36,11 @@ public record StartTimeline(long id, long appliedIndex, long nowMillis) implemen
             : Math.clamp(nowMillis - startedMillis, 1, MAX_STEP_MILLIS) * TICKS_PER_MILLI;
     state.add(Counter.Kind.ID_CLOCK, 0, ticks);
     state.put(new Counter(Counter.Kind.TIMELINE_STARTED, 0, nowMillis));
+    if (previous != 0) {
+      long lastChunk = state.counter(Counter.Kind.CHUNK, 0);
+      long skippedThrough = state.lastUsed(Counter.Kind.CHUNK, 0);
+      state.put(new Timeline(previous, appliedIndex, lastChunk, skippedThrough, nowMillis));
+    }
     long lastInode =
         state.scanAll(Counter.of(Counter.Kind.INODE)).stream()
             .mapToLong(Counter::value)

@@ -1,6 +1,7 @@
 package io.skerry.metadata.maintenance.tiering;
 
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.rollback.Timeline;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.StateReader;
@@ -20,8 +21,13 @@ import java.util.Optional;
 /// @param orphans objects that no row will ever refer to, such as an upload that arrived late
 /// @param suspects packs whose objects are absent or have another size
 /// @param resumeAfter the key after which the next page starts; empty after the last page
+/// @param rollbackMillis the time of the latest rollback that these objects prove, because their
+///   IDs were skipped; 0 if there is none
 public record PackListing(
-    List<ChunkId> orphans, List<ChunkId> suspects, Optional<String> resumeAfter) {
+    List<ChunkId> orphans,
+    List<ChunkId> suspects,
+    Optional<String> resumeAfter,
+    long rollbackMillis) {
   public static final int PAGE_SIZE = 1_000;
 
   /// @param state a view that was opened before the listing was requested
@@ -54,15 +60,29 @@ public record PackListing(
         suspects.add(pack.id());
       }
     }
-    List<ChunkId> orphans =
+    List<ChunkId> unknown =
         objects.stream()
             .flatMap(object -> StoreKeys.parsePack(object.key()).stream())
-            .filter(
-                id ->
-                    id.group() == group
-                        && state.get(Pack.key(id)).isEmpty()
-                        && GarbageRows.isCollectable(state, id))
+            .filter(id -> id.group() == group && state.get(Pack.key(id)).isEmpty())
             .toList();
-    return new PackListing(orphans, suspects, end);
+    List<ChunkId> orphans =
+        unknown.stream().filter(id -> GarbageRows.isCollectable(state, id)).toList();
+    return new PackListing(orphans, suspects, end, rollbackMillis(state, unknown));
+  }
+
+  /// Later timelines skip an ID again until one of them issues a higher one, so the first counts.
+  private static long rollbackMillis(StateReader state, List<ChunkId> unknown) {
+    List<Timeline> timelines = unknown.isEmpty() ? List.of() : state.scanAll(Timeline.all());
+    return unknown.stream()
+        .filter(id -> id.incarnation() == state.clusterIdentity().incarnation())
+        .mapToLong(
+            id ->
+                timelines.stream()
+                    .filter(it -> it.isSkipped(id.low()))
+                    .mapToLong(Timeline::endedMillis)
+                    .min()
+                    .orElse(0))
+        .max()
+        .orElse(0);
   }
 }

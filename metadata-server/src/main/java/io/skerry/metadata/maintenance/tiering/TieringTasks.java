@@ -1,6 +1,7 @@
 package io.skerry.metadata.maintenance.tiering;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.rollback.RecordStoreRollback;
 import io.skerry.metadata.command.tiering.ForgetPacks;
 import io.skerry.metadata.command.tiering.SuspectPacks;
 import io.skerry.metadata.coordination.OpenFileTable;
@@ -160,6 +161,11 @@ public final class TieringTasks {
     }
     if (!page.suspects().isEmpty()) {
       submit(List.of(new SuspectPacks(clock.millis(), page.suspects())));
+    }
+    if (page.rollbackMillis() > rootCache.current().rollback().acknowledgedMillis()) {
+      // These packs may be all that is left of the lost changes, as part of a complete backup.
+      submit(List.of(new RecordStoreRollback(page.rollbackMillis())));
+      return;
     }
     if (!page.orphans().isEmpty()) {
       deleteObjects(store, page.orphans());

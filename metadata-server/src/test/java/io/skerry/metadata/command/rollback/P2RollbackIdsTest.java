@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.maintenance.tiering.PackListing;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -16,6 +17,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.store.ObjectSummary;
+import io.skerry.store.StoreKeys;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -99,6 +102,23 @@ class P2RollbackIdsTest {
     assertTrue(fixture.stat("old").extendsVersion(first));
     assertFalse(fixture.stat("old").extendsVersion(before + 1));
     assertFalse(fixture.stat("old").extendsVersion(first + 2));
+  }
+
+  @Test
+  void p6APackOfTheLostHistoryProvesTheRollbackButAnAbandonedOneDoesNot() {
+    ChunkId lost = append(copy());
+    MetadataFixture restored = copy();
+    restored.runOk(new StartTimeline(12, 5, START + 1_000));
+    ChunkId abandoned = append(restored);
+
+    assertEquals(START + 1_000, listing(restored, lost).rollbackMillis());
+    assertEquals(0, listing(restored, abandoned).rollbackMillis());
+    assertEquals(List.of(abandoned), listing(restored, abandoned).orphans());
+  }
+
+  private static PackListing listing(MetadataFixture fixture, ChunkId pack) {
+    var object = new ObjectSummary(StoreKeys.pack(pack), 1, "");
+    return PackListing.of(fixture.store(), pack.group(), 1, "", List.of(object));
   }
 
   @Test

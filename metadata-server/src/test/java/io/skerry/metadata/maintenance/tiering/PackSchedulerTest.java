@@ -220,7 +220,7 @@ class PackSchedulerTest {
             .map(id -> new ObjectSummary(StoreKeys.pack(id), 1, ""))
             .toList();
     assertEquals(
-        new PackListing(List.of(orphan), List.of(missing), Optional.empty()),
+        new PackListing(List.of(orphan), List.of(missing), Optional.empty(), 0),
         PackListing.of(fixture.store(), 1, 1, "", objects));
   }
 

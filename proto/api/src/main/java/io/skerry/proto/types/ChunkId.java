@@ -1,8 +1,7 @@
 package io.skerry.proto.types;
 
 /// Identifies a chunk by incarnation (48 bits), metadata group (16 bits) and counter (64 bits). IDs
-/// are ordered as unsigned 128-bit integers, and reused only if the metadata servers start from
-/// disk snapshots. Immutable.
+/// are ordered as unsigned 128-bit integers and never reused. Immutable.
 public record ChunkId(long high, long low) implements Comparable<ChunkId> {
   /// Length of the big-endian encoding used in keys and associated data.
   public static final int BYTES = 16;
