@@ -16,7 +16,6 @@ import io.skerry.proto.wire.AccountMessages;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import org.apache.lucene.document.Document;
 
 /// Implements [MirroredAccess] with requests to the root group's leader.
 record AccessCalls(MetadataCalls calls) implements MirroredAccess {
