@@ -88,6 +88,8 @@ import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
+import io.skerry.metadata.model.mirror.MirroredPolicy;
+import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
@@ -501,6 +503,7 @@ public final class SampleRows {
           new DirectoryQuota(
               3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17, 17),
           new Counter(Counter.Kind.INODE, 3, Long.MAX_VALUE),
+          new PeerPolicy(3, "link", MirroredPolicy.INITIAL),
           new ClusterIdentity("skerry-test", 0xabcdef012345L, 1, 2),
           new Namespace(
               3,

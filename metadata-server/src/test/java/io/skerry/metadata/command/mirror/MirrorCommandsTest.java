@@ -362,7 +362,7 @@ class MirrorCommandsTest {
     endRound("mirror-1");
     assertEquals(List.of("auto-daily-1970-01-01-replica", "mirror-1"), snapshots());
     fixture.runOk(new MaintainSnapshots(Duration.ofDays(1).toNanos(), NAMESPACE));
-    assertEquals(List.of("auto-daily-1970-01-02", "mirror-1"), snapshots());
+    assertEquals(List.of("auto-daily-1970-01-02-replica", "mirror-1"), snapshots());
   }
 
   @Test

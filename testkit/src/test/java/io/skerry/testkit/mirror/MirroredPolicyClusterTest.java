@@ -1,0 +1,373 @@
+package io.skerry.testkit.mirror;
+
+import static io.skerry.proto.settings.NamespaceSetting.INLINE_THRESHOLD;
+import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_DAILY;
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_WEEKLY;
+import static io.skerry.proto.settings.NamespaceSetting.TRASH;
+import static io.skerry.proto.types.NamespaceRole.NONE;
+import static io.skerry.proto.types.NamespaceRole.READER;
+import static io.skerry.proto.types.NamespaceRole.WRITER;
+import static io.skerry.testkit.mirror.TwoSites.TIMEOUT;
+import static io.skerry.testkit.mirror.TwoSites.runOnce;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileAttributes;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileSystem;
+import io.skerry.client.PosixUser;
+import io.skerry.client.Skerry;
+import io.skerry.client.SnapshotStatus;
+import io.skerry.client.Snapshots;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.s3.Bucket;
+import io.skerry.client.s3.ContentTag;
+import io.skerry.client.s3.ObjectMetadata;
+import io.skerry.client.s3.ObjectWriter;
+import io.skerry.client.s3.WriteCondition;
+import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.namespace.MirrorSide;
+import io.skerry.sync.namespace.SnapshotReplicator;
+import io.skerry.testkit.mirror.TwoSites.Site;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Links carry roles, shares, settings, quotas and snapshots. Both sites have a user mallory.
+@Tag("e2e")
+class MirroredPolicyClusterTest {
+  private static TwoSites sites;
+  private static Site paris;
+  private static Site lyon;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    sites = new TwoSites(directory);
+    paris = sites.a();
+    lyon = sites.b();
+    for (Site site : List.of(paris, lyon)) {
+      admin(site).createUser("mallory", 5_000, List.of());
+    }
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    sites.close();
+  }
+
+  private static ClusterAdmin admin(Site site) {
+    return site.admin().cluster();
+  }
+
+  private static FileSystem files(Site site) {
+    return site.admin().files();
+  }
+
+  private static FileSystem as(Site site, String name) throws IOException {
+    UserAccount user =
+        admin(site).users().stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
+    return files(site).impersonate(new PosixUser(user.uid(), user.gid(), List.of()));
+  }
+
+  private static void write(FileSystem files, String path, String text) throws IOException {
+    Contents.write(files, path, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String read(FileSystem files, String path) throws IOException {
+    return new String(Contents.read(files, path), StandardCharsets.UTF_8);
+  }
+
+  private static String assertFails(ErrorCode code, Executable call) {
+    SkerryException failure = assertThrows(SkerryException.class, call);
+    assertEquals(code, failure.errorCode(), failure::toString);
+    return String.valueOf(failure.getMessage());
+  }
+
+  private static void assertDenied(Site site, String user, String path) {
+    assertFails(ErrorCode.PERMISSION_DENIED, () -> read(as(site, user), path));
+  }
+
+  private static List<String> snapshots(Site site, String namespace) throws IOException {
+    return files(site).snapshots().list(namespace).stream()
+        .filter(it -> !it.name().startsWith("mirror-"))
+        .sorted(Comparator.comparingLong(SnapshotStatus::generation))
+        .map(it -> it.name() + ' ' + it.created() + ' ' + it.lockedUntil() + ' ' + it.schedule())
+        .toList();
+  }
+
+  @Test
+  void replicaIsNeverMoreOpenThanThePrimary() throws IOException {
+    Path link = sites.mirror("hr");
+    admin(paris).grantRole("hr", "everybody", NONE);
+    admin(paris).grantRole("hr", "user:alice", WRITER);
+    write(as(paris, "alice"), "/hr/pay", "salaries");
+    runOnce(link);
+    assertEquals("salaries", read(as(lyon, "alice"), "/hr/pay"));
+    for (String user : List.of("bob", "mallory", "mallory.a")) {
+      assertDenied(lyon, user, "/hr/pay");
+    }
+    String refusal =
+        assertFails(ErrorCode.READ_ONLY, () -> admin(lyon).grantRole("hr", "everybody", READER));
+    assertTrue(refusal.contains("/hr at a"), refusal);
+
+    admin(paris).grantRole("hr", "everybody", READER);
+    runOnce(link);
+    assertEquals("salaries", read(as(lyon, "mallory.a"), "/hr/pay"));
+    var _ = TwoSites.at(lyon, link).failover(false);
+    assertDenied(lyon, "mallory", "/hr/pay");
+    assertEquals(READER, admin(lyon).namespace("hr").roles().get("everybody@a"));
+    admin(lyon).grantRole("hr", "everybody", READER);
+    assertEquals("salaries", read(as(lyon, "mallory"), "/hr/pay"));
+  }
+
+  @Test
+  void shareStaysWithItsDirectoryWhileRoundsArePaused() throws IOException {
+    Path link = sites.mirror("team");
+    admin(paris).grantRole("team", "everybody", NONE);
+    for (String directory : List.of("/team/open", "/team/secret")) {
+      files(paris).createDirectory(directory, 0755);
+      write(files(paris), directory + "/f", directory);
+    }
+    files(paris).shares().add("/team/open", "user:bob", READER, _ -> {});
+    runOnce(link);
+    assertEquals("/team/open", read(as(lyon, "bob"), "/team/open/f"));
+    assertFails(
+        ErrorCode.READ_ONLY,
+        () -> files(lyon).shares().add("/team/secret", "user:bob", READER, _ -> {}));
+
+    TwoSites.at(paris, link).pause();
+    files(paris).exchange("/team/open", "/team/secret");
+    admin(paris).grantRole("team", "user:alice", READER);
+    sites.startService(link);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> admin(lyon).namespace("team").roles().containsKey("user:alice"));
+    assertEquals("/team/open", read(as(lyon, "bob"), "/team/open/f"));
+    assertDenied(lyon, "bob", "/team/secret/f");
+
+    files(paris).shares().remove(files(paris).shares().list("/team/secret").getFirst(), _ -> {});
+    await().atMost(TIMEOUT).until(() -> files(lyon).shares().list("/team/open").isEmpty());
+    assertDenied(lyon, "bob", "/team/open/f");
+    sites.stopService(link);
+  }
+
+  @Test
+  void settingsQuotasAndObjectsSurviveAFailover() throws IOException {
+    Path link = sites.mirror("apps");
+    admin(paris)
+        .updateNamespace(
+            "apps",
+            NamespaceSettings.of(QUOTA_BYTES, 500_000L)
+                .with(TRASH, Duration.ofDays(3))
+                .with(INLINE_THRESHOLD, 7));
+    files(paris).createDirectory("/apps/bucket", 0777);
+    Bucket bucket = files(paris).extension(Bucket.Source.class).at("/apps/bucket");
+    for (int size : List.of(5, 300_000)) {
+      try (ObjectWriter writer = bucket.write("dir/" + size, size)) {
+        writer.write(new byte[size], 0, size);
+        writer.publish(new ContentTag("tag " + size, ""), ObjectMetadata.NONE, WriteCondition.NONE);
+      }
+    }
+    runOnce(link);
+    bucket.setVersioning(true);
+    files(paris).quotas().set("/apps/bucket", 400_000, 0);
+    runOnce(link);
+    assertEquals(0, TwoSites.at(lyon, link).verify().divergent());
+    assertFails(
+        ErrorCode.READ_ONLY,
+        () -> admin(lyon).updateNamespace("apps", NamespaceSettings.of(QUOTA_BYTES, 0L)));
+    admin(lyon).updateNamespace("apps", NamespaceSettings.of(SNAPSHOTS_WEEKLY, 4));
+    runOnce(link);
+
+    var _ = TwoSites.at(lyon, link).failover(false);
+    NamespaceSettings settings = admin(lyon).namespace("apps").settings();
+    assertEquals(500_000, settings.get(QUOTA_BYTES));
+    assertEquals(Duration.ofDays(3), settings.get(TRASH));
+    assertEquals(4, settings.get(SNAPSHOTS_WEEKLY));
+    assertNotEquals(7, settings.get(INLINE_THRESHOLD));
+    Bucket copy = files(lyon).extension(Bucket.Source.class).at("/apps/bucket");
+    assertEquals(Bucket.Versioning.ENABLED, copy.versioning());
+    assertEquals(
+        List.of("tag 300000", "tag 5"),
+        copy.list("", "", "", 9).entries().stream().map(it -> it.etag()).toList());
+    assertEquals(List.of(), files(lyon).attributes().list("/apps/bucket"));
+    assertFails(
+        ErrorCode.QUOTA_EXCEEDED,
+        () -> write(as(lyon, "alice"), "/apps/bucket/more", "x".repeat(150_000)));
+  }
+
+  @Test
+  void nothingThatAUserWritesStopsTheRecoveryPoint() throws IOException {
+    Path link = sites.mirror("home");
+    admin(paris).updateNamespace("home", NamespaceSettings.of(QUOTA_BYTES, 500_000L));
+    FileSystem user = as(paris, "mallory");
+    String home = "/home/mallory/";
+    user.createDirectories(home + "d/".repeat(40), 0700);
+    files(paris).quotas().set(home, 450_000, 0);
+    write(user, home + "big", "a".repeat(400_000));
+    user.createLink(home + "d/link", home + "big");
+    for (String name :
+        List.of(
+            "/home/.skerry-mirror-1",
+            home + ".snapshots",
+            home + "@1",
+            home + "a\nb\\*",
+            home + "é".repeat(127))) {
+      user.createDirectory(name, 0);
+    }
+    for (int i = 0; i < 70; i++) {
+      write(user, home + i, "");
+      for (String name : List.of("user.a", "user.b")) {
+        user.attributes().set(home + i, name, new byte[65_400], FileAttributes.SetMode.ANY);
+      }
+    }
+    write(user, home + "sparse", "");
+    user.extend(home + "sparse", 1L << 40);
+    user.createSpecial(home + "pipe", FileType.FIFO, 0, 0);
+    user.createSymbolicLink(home + "loop", "loop");
+    runOnce(link);
+
+    // The replica needs space for both versions, and moves the directory out of its quota and back.
+    user.truncate(home + "big", 0);
+    write(user, home + "big", "b".repeat(400_000));
+    user.rename(home + "d", home + "e", false);
+    runOnce(link);
+    assertEquals("b".repeat(400_000), read(files(lyon), home + "big"));
+    assertTrue(files(lyon).exists(home + "e/link"));
+  }
+
+  @Test
+  void snapshotsAreCopiedInOrderAndFollowTheirOriginals() throws IOException {
+    MirrorPairing.createNamespaceIfMissing(admin(paris), "books");
+    Snapshots originals = files(paris).snapshots();
+    for (String day : List.of("monday", "tuesday", "wednesday")) {
+      write(files(paris), "/books/ledger", day);
+      originals.create("books", day);
+    }
+    originals.lock("books", "monday", Instant.now().plus(Duration.ofDays(1)));
+    write(files(paris), "/books/ledger", "today");
+    Path link = sites.mirror("books");
+    runOnce(link);
+    assertEquals(snapshots(paris, "books"), snapshots(lyon, "books"));
+    assertEquals("tuesday", read(files(lyon), "/books/.snapshots/tuesday/ledger"));
+    assertEquals("today", read(files(lyon), "/books/ledger"));
+
+    sites.startService(link);
+    originals.delete("books", "tuesday");
+    originals.rename("books", "wednesday", "closing");
+    admin(paris).updateNamespace("books", NamespaceSettings.of(SNAPSHOTS_DAILY, 5));
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                snapshots(paris, "books").size() >= 3
+                    && snapshots(paris, "books").equals(snapshots(lyon, "books")));
+
+    var _ = TwoSites.at(paris, link).switchover();
+    files(lyon).snapshots().delete("books", "closing");
+    files(lyon).snapshots().create("books", "moved");
+    await().atMost(TIMEOUT).until(() -> snapshots(paris, "books").equals(snapshots(lyon, "books")));
+    sites.stopService(link);
+  }
+
+  @Test
+  void twoWayLinkMergesRolesSharesAndQuotas() throws IOException {
+    MirrorPairing.createNamespaceIfMissing(admin(paris), "both");
+    admin(paris).grantRole("both", "everybody", NONE);
+    files(paris).createDirectory("/both/d", 0755);
+    write(files(paris), "/both/d/f", "text");
+    files(paris).shares().add("/both/d", "user:bob", READER, _ -> {});
+    files(paris).quotas().set("/both/d", 1_000, 0);
+    Path link = sites.pair(paris, lyon, "both", MirrorPairing.Mode.TWO_WAY).directory().path();
+    sites.startService(link);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> read(as(lyon, "bob"), "/both/d/f").equals("text"));
+    assertDenied(lyon, "mallory", "/both/d/f");
+    assertTrue(files(lyon).quotas().lookup("/both/d").isPresent());
+
+    files(lyon).shares().remove(files(lyon).shares().list("/both/d").getFirst(), _ -> {});
+    admin(paris).grantRole("both", "user:alice", READER);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                files(paris).shares().list("/both/d").isEmpty()
+                    && admin(lyon).namespace("both").roles().containsKey("user:alice"));
+    sites.stopService(link);
+    assertEquals(List.of(), files(lyon).shares().list("/both/d"));
+  }
+
+  @Test
+  void fileWithInvalidContentIsLeftOut(@TempDir Path directory) throws IOException {
+    for (String namespace : List.of("from", "to")) {
+      MirrorPairing.createNamespaceIfMissing(admin(paris), namespace);
+    }
+    var source = new MirrorSide(withInvalidContent(Skerry.class, paris.admin()), "from");
+    try (var replicator =
+        SnapshotReplicator.open(
+            source,
+            new MirrorSide(paris.admin(), "to"),
+            directory.resolve("cache"),
+            0,
+            SyncListener.NONE)) {
+      for (String content : List.of("valid", "invalid", "valid again")) {
+        write(files(paris), "/from/victim", content);
+        write(files(paris), "/from/other", content + " too");
+        files(paris).snapshots().create("from", content);
+        assertTrue(replicator.replicate(content, Optional.empty()).isComplete());
+        assertEquals(content + " too", read(files(paris), "/to/other"));
+        assertEquals(!content.equals("invalid"), files(paris).exists("/to/victim"));
+      }
+    }
+  }
+
+  /// Wraps a client so that files of seven bytes cannot be decrypted.
+  private static <T> T withInvalidContent(Class<T> type, Object real) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, args) -> {
+              if (real instanceof FileReader reader
+                  && reader.size() == 7
+                  && method.getName().equals("read")) {
+                throw SkerryException.of(ErrorCode.CHECKSUM_MISMATCH, "");
+              }
+              try {
+                Object result = method.invoke(real, args);
+                return result instanceof FileSystem || result instanceof FileReader
+                    ? withInvalidContent(method.getReturnType(), result)
+                    : result;
+              } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+              }
+            }));
+  }
+}
