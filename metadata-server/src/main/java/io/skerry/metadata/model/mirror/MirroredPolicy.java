@@ -76,7 +76,10 @@ public record MirroredPolicy(int uid, int gid, Roles roles, NamespaceSettings se
   /// That of a new namespace, to which the first merge of a two-way link compares both sides.
   public static final MirroredPolicy INITIAL =
       new MirroredPolicy(
-          0, 0, Roles.OPEN, NamespaceSettings.EMPTY.updatedBy(NamespaceSettings.EMPTY));
+          0,
+          0,
+          Roles.OPEN.withDefaultRole(NamespaceRole.NONE),
+          NamespaceSettings.EMPTY.updatedBy(NamespaceSettings.EMPTY));
 
   private record Rule<T>(NamespaceSetting<T> setting, BinaryOperator<T> onConflict) {
     NamespaceSettings copy(NamespaceSettings from, NamespaceSettings to) {

@@ -26,6 +26,7 @@ import io.skerry.proto.rpc.DirectoryPathInfo;
 import io.skerry.proto.rpc.PolicyInfo;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,12 +92,17 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
         translate(info.getOwn(), target, directories).withAudienceRenamed(cluster(), Roles.LOCAL);
     MirroredPolicy policy =
         link.role() == MirrorConfig.Role.PEER ? withArrivedShares(target, sent) : sent;
-    var command =
-        new ImportPolicy(
-            shared.mutations().nowMillis(),
-            link,
-            policy,
-            translate(info.getSeen(), target, directories));
+    MirroredPolicy seenByPeer = translate(info.getSeen(), target, directories);
+    if (staysPrivate(target, policy)) {
+      // As if the peer had seen another role, which makes the difference a conflict.
+      seenByPeer = seenByPeer.withRoles(seenByPeer.roles().withDefaultRole(NamespaceRole.OWNER));
+      target
+          .notices()
+          .accept(
+              "/%s was open to everybody at only one site, and is now private at both"
+                  .formatted(target.namespace().name()));
+    }
+    var command = new ImportPolicy(shared.mutations().nowMillis(), link, policy, seenByPeer);
     GroupReplica root = shared.resolver().root();
     if (!shared.calls().read(root, command::changes).isEmpty()) {
       var _ =
@@ -134,6 +140,22 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
           "the other side's policy is invalid: "
               + RequestMapper.sanitize(String.valueOf(e.getMessage())));
     }
+  }
+
+  /// A new two-way link opens a private namespace to everybody only if that is empty.
+  private boolean staysPrivate(AccessTarget target, MirroredPolicy peer) {
+    int namespace = target.namespace().id();
+    RowKey<PeerPolicy> merged = PeerPolicy.key(namespace, target.link().id());
+    return target.link().role() == MirrorConfig.Role.PEER
+        && target.namespace().roles().defaultRole() == NamespaceRole.NONE
+        && peer.roles().defaultRole() != NamespaceRole.NONE
+        && shared.resolver().root().readApplied(view -> view.get(merged).isEmpty())
+        && shared
+            .calls()
+            .scan(
+                target.data(),
+                view ->
+                    view.forHistory().requireAccessible(namespace, InodeId.ROOT).children() > 0);
   }
 
   /// A live path may still lead to another directory, so a new share waits for its ACL entry.

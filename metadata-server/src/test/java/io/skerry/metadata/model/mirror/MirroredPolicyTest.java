@@ -88,8 +88,12 @@ class MirroredPolicyTest {
           side.receive(side.equals(first) ? second : first);
         } else {
           NamespaceRole role = NamespaceRole.values()[random.nextInt(4)];
-          // Only a change of what the other side has, or still claims, is visible to it.
-          revoked = role == NONE && side.role() != NONE && first.role() == second.role();
+          // A grant that this side has not received is concurrent with the revocation.
+          revoked =
+              role == NONE
+                  && side.role() != NONE
+                  && first.role() == second.role()
+                  && side.seen.roles().users().equals(side.own.roles().users());
           side.grant(role);
         }
       }
