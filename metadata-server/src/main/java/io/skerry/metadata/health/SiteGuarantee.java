@@ -59,31 +59,42 @@ record SiteGuarantee(Namespace namespace, int writeSites, List<String> gaps, lon
     }
     join(sites, site -> new SiteBacklog(state, namespace, site).hasExclusiveChunks())
         .ifPresent(it -> gaps.add("some data is only at site " + it));
-    namespace
-        .tiering()
-        .filter(it -> it.keepLocal().isPresent())
-        .flatMap(it -> rows.store(it.store()))
-        .filter(store -> sites.contains(store.site()))
-        .ifPresent(
-            store ->
-                gaps.add(
-                    "keep-local leaves data only in store %s at site %s"
-                        .formatted(store.name(), store.site())));
-    List<Peer> peers = rows.peersIncludingRemoved();
-    join(
-            peers.stream()
-                .map(it -> it.location().site())
-                .filter(it -> !it.isEmpty())
-                .distinct()
-                .sorted()
-                .toList(),
-            site -> needsSite(peers, voters, site))
-        .ifPresent(it -> gaps.add("the metadata voters have no majority without site " + it));
+    join(sites, site -> SiteLossReport.writesNeedSite(rows, policy, site))
+        .ifPresent(it -> gaps.add("min-replicas cannot be reached without site " + it));
+    storeGap(rows, namespace, sites).ifPresent(gaps::add);
+    metadataGap(rows.peersIncludingRemoved(), voters).ifPresent(gaps::add);
     long reduced =
         state.scan(Allocation.all(), MAX_ALLOCATIONS).stream()
             .filter(it -> it.namespace() == namespace.id() && it.hasReducedSites(policy))
             .count();
     return new SiteGuarantee(namespace, writeSites, gaps, reduced);
+  }
+
+  private static Optional<String> storeGap(
+      RootGroupSnapshot rows, Namespace namespace, List<String> sites) {
+    return namespace
+        .tiering()
+        .filter(it -> it.keepLocal().isPresent())
+        .flatMap(it -> rows.store(it.store()))
+        .filter(store -> sites.contains(store.site()))
+        .map(
+            store ->
+                "keep-local leaves data only in store "
+                    + store.name()
+                    + " at site "
+                    + store.site());
+  }
+
+  private static Optional<String> metadataGap(List<Peer> peers, Voters voters) {
+    List<String> sites =
+        peers.stream()
+            .map(it -> it.location().site())
+            .filter(it -> !it.isEmpty())
+            .distinct()
+            .sorted()
+            .toList();
+    return join(sites, site -> needsSite(peers, voters, site))
+        .map(it -> "the metadata voters have no majority without site " + it);
   }
 
   private static boolean needsSite(List<Peer> peers, Voters voters, String site) {

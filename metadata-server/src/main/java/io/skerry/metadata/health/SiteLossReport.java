@@ -69,7 +69,7 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
   }
 
   private Optional<HealthNotice> writeWarning(String site) {
-    Predicate<Namespace> stopped = it -> needsSite(it.policy(), site);
+    Predicate<Namespace> stopped = it -> writesNeedSite(rows, it.policy(), site);
     return namespaces(stopped)
         .map(
             what ->
@@ -89,7 +89,7 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
   }
 
   /// Writes continue as long as one placement group can reach the write quorum.
-  private boolean needsSite(Namespace.Policy policy, String site) {
+  static boolean writesNeedSite(RootGroupSnapshot rows, Namespace.Policy policy, String site) {
     List<PlacementGroup> groups =
         rows.placementGroups().stream()
             .filter(it -> it.matchesPolicy(policy.replicas(), policy.sites()))

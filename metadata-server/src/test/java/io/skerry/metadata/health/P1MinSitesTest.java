@@ -128,7 +128,8 @@ class P1MinSitesTest {
             List.of(
                 new Member(2, State.FULL, 1),
                 new Member(4, State.FULL, 1),
-                new Member(1, State.BACKFILLING, 2))));
+                new Member(1, State.BACKFILLING, 2),
+                new Member(3, State.BACKFILLING, 2))));
     assertEquals(List.of("some data is only at site a"), guarantee().gaps());
     fixture.runOk(new SweepStep(0, 100, List.of()));
     assertEquals(List.of("some data is only at site a"), guarantee().gaps());
@@ -168,6 +169,8 @@ class P1MinSitesTest {
             .chunks()
             .getFirst();
     assertEquals(5, state.get(Allocation.key(session, chunk)).orElseThrow().pg());
+    put(demo().withReplicas(2, 2));
+    assertEquals(List.of("min-replicas cannot be reached without site a"), guarantee().gaps());
     assertRefused(
         "too many shards",
         set(NamespaceSettings.of(ERASURE_CODING, Optional.of(new ErasureScheme(2, 2)))));
