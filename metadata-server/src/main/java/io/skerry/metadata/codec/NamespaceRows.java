@@ -29,13 +29,7 @@ final class NamespaceRows {
 
   static NamespaceRow encode(Namespace r) {
     NamespaceRow.Builder row = NamespaceRow.newBuilder();
-    r.policy()
-        .erasureRule()
-        .ifPresent(
-            rule ->
-                row.setDataShards(rule.scheme().data())
-                    .setParityShards(rule.scheme().parity())
-                    .setErasureCodingAfterSeconds(rule.afterSeconds()));
+    r.policy().erasureRule().ifPresent(rule -> setErasureRule(row, rule));
     r.tiering()
         .ifPresent(
             it ->
@@ -77,6 +71,12 @@ final class NamespaceRows {
         .setTrashSeconds(r.trashSeconds())
         .setCompression(r.policy().compression().number())
         .build();
+  }
+
+  private static void setErasureRule(NamespaceRow.Builder row, Namespace.ErasureRule rule) {
+    row.setDataShards(rule.scheme().data())
+        .setParityShards(rule.scheme().parity())
+        .setErasureCodingAfterSeconds(rule.afterSeconds());
   }
 
   static Namespace decode(NamespaceRow r) {

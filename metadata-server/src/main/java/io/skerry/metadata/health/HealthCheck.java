@@ -153,9 +153,7 @@ public final class HealthCheck {
                 mirrors.activities().stream(),
                 tiering.activities().stream(),
                 progress.describe(work).stream().filter(it -> !problems.isEmpty()),
-                repair.describeRebalance().stream(),
-                repair.describeBlockingWriters().stream(),
-                RepairReport.describePoorSpread(snapshot).stream(),
+                placementActivities(snapshot, repair),
                 backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
@@ -189,6 +187,15 @@ public final class HealthCheck {
       }
     }
     return notices;
+  }
+
+  private static Stream<HealthNotice> placementActivities(
+      RootGroupSnapshot snapshot, RepairReport repair) {
+    return Stream.of(
+            repair.describeRebalance().stream(),
+            repair.describeBlockingWriters().stream(),
+            RepairReport.describePoorSpread(snapshot).stream())
+        .flatMap(lines -> lines);
   }
 
   private static HealthStatus status(boolean available, List<HealthProblem> problems) {

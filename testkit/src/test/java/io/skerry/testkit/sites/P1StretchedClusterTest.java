@@ -55,24 +55,7 @@ class P1StretchedClusterTest {
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       write(alice);
-      cluster.addStorageNode();
-      cluster.awaitStorageNodesUp(2);
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () ->
-                  admin.cluster().describe().nodes().stream().allMatch(it -> !it.site().isEmpty()));
-      admin
-          .cluster()
-          .updateNamespace(
-              "demo",
-              NamespaceSettings.of(NamespaceSetting.REPLICAS, 2)
-                  .with(NamespaceSetting.MIN_REPLICAS, 1)
-                  .with(NamespaceSetting.MIN_SITES, 2));
-      assertTrue(
-          admin.cluster().describe().nodes().stream()
-              .anyMatch(it -> it.adminState() == AdminState.TIE_BREAKER));
-      await().atMost(TIMEOUT).until(() -> problem(admin).isEmpty());
+      stretch(cluster, admin);
 
       // The tie-breaker's log gets ahead of site b's, so only it can win once site a is lost.
       cluster.kill("m2");
@@ -99,6 +82,27 @@ class P1StretchedClusterTest {
       cluster.kill("s2");
       verify(alice);
     }
+  }
+
+  /// Extends a namespace that has data at site a to site b.
+  private static void stretch(LocalCluster cluster, Skerry admin) throws IOException {
+    cluster.addStorageNode();
+    cluster.awaitStorageNodesUp(2);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> admin.cluster().describe().nodes().stream().allMatch(it -> !it.site().isEmpty()));
+    admin
+        .cluster()
+        .updateNamespace(
+            "demo",
+            NamespaceSettings.of(NamespaceSetting.REPLICAS, 2)
+                .with(NamespaceSetting.MIN_REPLICAS, 1)
+                .with(NamespaceSetting.MIN_SITES, 2));
+    assertTrue(
+        admin.cluster().describe().nodes().stream()
+            .anyMatch(it -> it.adminState() == AdminState.TIE_BREAKER));
+    await().atMost(TIMEOUT).until(() -> problem(admin).isEmpty());
   }
 
   private static Optional<String> problem(Skerry admin) throws IOException {

@@ -82,7 +82,8 @@ public final class MinSitesRules {
       if (2 * count >= sites.size()) {
         throw invalid(
             ("min-sites needs metadata that survives the loss of a site, but site %s has %d of %d"
-                    + " voters; spread them over three sites, for example with: skerry join --tie-breaker")
+                    + " voters; spread them over three sites, for example with: skerry join"
+                    + " --tie-breaker")
                 .formatted(site, count, sites.size()));
       }
     }
