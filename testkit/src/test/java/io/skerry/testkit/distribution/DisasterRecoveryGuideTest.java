@@ -81,9 +81,10 @@ class DisasterRecoveryGuideTest {
     String command = translate(user, checked ? line.substring(0, expected.start()) : line);
     if (checked) {
       // The daemons and the service work in the background.
+      String negation = expected.group(1).equals("prints") ? "" : "! ";
       command =
-          "until { %s; } 2>&1 | grep -F '%s'; do sleep 0.2; done"
-              .formatted(command, expected.group(2));
+          "until %s%s &>out && grep -F '%s' out; do sleep 0.2; done"
+              .formatted(negation, command, expected.group(2));
     }
     return "as " + user + " '" + command.replace("'", "'\\''") + "'";
   }
