@@ -11,12 +11,12 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Compares the credentials that a mirror partner sent for a namespace with this cluster's (ADR
 /// 0053). A credential that was created here is never imported, so a partner cannot undo its
@@ -51,9 +51,9 @@ public final class CredentialImportPlanner {
   private final Link link;
   private final long nowMillis;
   private final List<Credential> all;
-  private final Map<String, Credential> byId = new HashMap<>();
-  private final Set<String> revokedIds = new HashSet<>();
-  private final Set<String> settled = new HashSet<>();
+  private final Map<String, Credential> byId = new TreeMap<>();
+  private final Set<String> revokedIds = new TreeSet<>();
+  private final Set<String> settled = new TreeSet<>();
   private final List<Step> steps = new ArrayList<>();
 
   public CredentialImportPlanner(StateReader state, Link link, long nowMillis) {
@@ -68,7 +68,7 @@ public final class CredentialImportPlanner {
   /// Returns the steps, revocations first.
   public List<Step> plan(List<Holder> holders) {
     holders.forEach(this::revoke);
-    Map<String, Holder> byName = new HashMap<>();
+    Map<String, Holder> byName = new TreeMap<>();
     for (Holder holder : holders) {
       byName.put(holder.user().name(), holder);
       // The partner cannot suspend a local user, only the credentials that it sent.
@@ -124,7 +124,7 @@ public final class CredentialImportPlanner {
 
   private void accept(Holder holder) {
     User user = holder.user();
-    Set<String> history = new HashSet<>(CredentialRules.history(state, user.name()).ids());
+    Set<String> history = new TreeSet<>(CredentialRules.history(state, user.name()).ids());
     for (Credential offered : holder.credentials()) {
       Optional<Credential> known = Optional.ofNullable(byId.get(offered.id()));
       if (!offered.isValidAt(nowMillis)
@@ -160,7 +160,7 @@ public final class CredentialImportPlanner {
     if (blockedHere || known.filter(it -> isAnotherPeers(it.sources())).isPresent()) {
       return;
     }
-    Map<Integer, String> sources = new HashMap<>();
+    Map<Integer, String> sources = new TreeMap<>();
     known.ifPresent(it -> sources.putAll(it.sources()));
     sources.put(link.namespace().id(), link.partner());
     Optional<ImportedProviderAccount> next =

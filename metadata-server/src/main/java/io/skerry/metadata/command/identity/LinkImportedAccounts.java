@@ -34,7 +34,8 @@ public record LinkImportedAccounts(long nowMillis, Caller caller) implements Cli
             .toList();
     if (accounts.isEmpty()) {
       throw RejectedException.notFound(
-          "No imported user comes from this cluster's identity provider; see: skerry sso configure");
+          "No imported user comes from this cluster's identity provider; see: skerry sso"
+              + " configure");
     }
     accounts.stream()
         .filter(it -> state.get(ProviderAccount.key(it.person())).isEmpty())

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 ///   namespace is inherited from its creator
 public record CredentialOrigin(String home, boolean limited, Map<Integer, String> sources) {
   /// Created in this cluster, without limits.
-  public static final CredentialOrigin LOCAL = new CredentialOrigin("", false, Map.of());
+  public static final CredentialOrigin LOCAL = new CredentialOrigin("", false, new TreeMap<>());
 
   public CredentialOrigin {
     sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));

@@ -13,6 +13,7 @@ import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.DirectoryMap;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -25,6 +26,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -80,6 +82,12 @@ final class CredentialExport {
                 shared.resolver().root(),
                 view -> users.stream().map(it -> read(view, it)).toList());
     Map<Long, String> paths = paths(stored);
+    long pairedMillis =
+        shared
+            .calls()
+            .read(source.data(), view -> view.get(MirrorPartner.key(source.link())))
+            .map(MirrorPartner::pairedMillis)
+            .orElse(0L);
     var carried = CarriedCredentials.newBuilder();
     for (Stored it : stored) {
       var holder =
@@ -91,7 +99,10 @@ final class CredentialExport {
       for (Credential credential : it.credentials()) {
         if (hasAccess && bytes < MAX_BYTES_PER_USER) {
           CarriedCredentialInfo info =
-              info(credential, paths, it.lastUses().getOrDefault(credential.id(), 0L));
+              info(
+                  credential,
+                  paths,
+                  coarse(it.lastUses().getOrDefault(credential.id(), 0L), pairedMillis));
           bytes += info.getSerializedSize();
           holder.addCredentials(info);
         } else {
@@ -100,6 +111,13 @@ final class CredentialExport {
       }
     }
     return carried.build();
+  }
+
+  /// Rounds a last use down to a day, so that active devices do not keep changing the document. It
+  /// stays later than the pairing, which tells the partner that the device knows it.
+  private static long coarse(long usedMillis, long pairedMillis) {
+    long day = usedMillis - usedMillis % Duration.ofDays(1).toMillis();
+    return Math.min(usedMillis, Math.max(day, pairedMillis + Duration.ofHours(1).toMillis()));
   }
 
   private Stored read(StateReader view, User user) {

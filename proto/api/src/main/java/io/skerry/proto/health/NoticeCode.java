@@ -36,10 +36,13 @@ public enum NoticeCode implements DiagnosticCode {
       "Calls to the identity provider fail. Its accounts work until their leases end.",
       "Restore the provider, or correct its settings with `skerry sso configure`."),
   PROVIDER_ACCOUNTS_UNCONFIRMED(
-      "This site became the primary, and no identity provider confirms the imported accounts. A person who leaves keeps access until revoked.",
-      "Configure the same provider with `skerry sso configure`, and run `skerry sso link --imported`."),
+      "This site became the primary, and no identity provider confirms the imported"
+          + " accounts. A person who leaves keeps access until revoked.",
+      "Configure the same provider with `skerry sso configure`, and run `skerry sso"
+          + " link --imported`."),
   MIRROR_ACCOUNTS_DIFFER(
-      "In the last week, a mirror link imported an account under another name or ID, or did not apply a change.",
+      "In the last week, a mirror link imported an account under another name or ID,"
+          + " or did not apply a change.",
       "See `skerry mirror status`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),

@@ -16,7 +16,9 @@ import picocli.CommandLine.Parameters;
     name = "adopt",
     header = "Become the permanent home of a lost site's accounts.",
     description =
-        "Its users and their devices, tokens and keys then work in all namespaces of this cluster, not only in the mirrored ones. This cluster's own users get the roles that everybody had there. This cannot be undone.",
+        "Its users and their devices, tokens and keys then work in all namespaces of"
+            + " this cluster, not only in the mirrored ones. This cluster's own users get the"
+            + " roles that everybody had there. This cannot be undone.",
     footer = {"  skerry mirror adopt paris"})
 final class MirrorAdopt extends Subcommand {
   private record Result(List<String> users) {}

@@ -49,7 +49,8 @@ public final class SsoLink extends AdminCommand {
     if (imported) {
       cluster.signOn().linkImported();
       printLine(
-          "the provider now confirms the imported users; each must sign in at this site's console within one lease (see skerry user list)");
+          "the provider now confirms the imported users; each must sign in at this site's"
+              + " console within one lease (see skerry user list)");
       return;
     }
     cluster
