@@ -145,6 +145,7 @@ final class DiffCheck {
         List.of(
             inode.ownership(),
             inode.size(),
+            inode.extras().limits(),
             inode.times().atimeNanos(),
             inode.times().mtimeNanos(),
             Acls.entries(state, NAMESPACE, inode.extras().acl()),

@@ -140,6 +140,7 @@ final class FeedMirror {
         inode.version(),
         inode.isDirectory() ? 0L : inode.times().mtimeNanos(),
         inode.linkTarget(),
+        inode.extras().limits(),
         inode.extras().acl(),
         inode.extras().defaultAcl(),
         state.scan(ExtendedAttribute.of(MetadataFixture.NAMESPACE, inode.id()), 1_000).stream()
