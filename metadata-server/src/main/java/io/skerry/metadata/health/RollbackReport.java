@@ -29,7 +29,8 @@ final class RollbackReport {
               (row.lost().isEmpty()
                       ? "no witness knows of a lost revocation; "
                       : "repeat the revocations that are listed; ")
-                  + "if changes were lost, review file permissions; then run: skerry rollback acknowledge"));
+                  + "if changes were lost, review file permissions; then run: skerry"
+                  + " rollback acknowledge"));
     }
     row.lost().stream()
         .map(RevocationEntry::remedy)
@@ -53,9 +54,11 @@ final class RollbackReport {
                 new HealthProblem(
                     ProblemCode.METADATA_DIVERGED,
                     Subject.metadataServer(name),
-                    "has another history than the other servers, and may have changes that they lost",
+                    "has another history than the other servers, and may have changes that"
+                        + " they lost",
                     "it takes no part in replication or elections",
-                    "stop it, move the group-N directories in its data directory aside, and restart it"))
+                    "stop it, move the group-N directories in its data directory aside, and"
+                        + " restart it"))
         .forEach(problems::add);
     return problems;
   }

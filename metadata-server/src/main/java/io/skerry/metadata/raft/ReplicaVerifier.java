@@ -155,8 +155,8 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
     }
     if (known.isFenced() && !wasFenced) {
       LOG.warn(
-          "group {}: {} has seen this replica at index {}, which it has lost; it does not vote until"
-              + " a leader has resynchronized it",
+          "group {}: {} has seen this replica at index {}, which it has lost; it does not vote"
+              + " until a leader has resynchronized it",
           settings.group(),
           status.getSender(),
           status.getRemembered().getIndex());

@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
+import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
@@ -61,6 +62,11 @@ public final class Audit implements ServerInterceptor {
           ObjectServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME,
           FeedServiceGrpc.SERVICE_NAME);
+
+  private static final Set<String> CLEANUP_METHODS =
+      Set.of(
+          SessionServiceGrpc.getEndSessionMethod().getFullMethodName(),
+          RollbackServiceGrpc.getExchangeProgressMethod().getFullMethodName());
 
   private final AuditLevel level;
   private final AuditLog log;
@@ -241,12 +247,10 @@ public final class Audit implements ServerInterceptor {
           });
     }
 
-    /// Every client tries to end its sessions when it closes, even if its credential has ended.
+    /// Every client makes these calls when it closes, even if its credential has ended.
     private boolean isCleanupAfterSignOut(Status status) {
       return status.getCode() == Status.Code.UNAUTHENTICATED
-          && getMethodDescriptor()
-              .getFullMethodName()
-              .equals(SessionServiceGrpc.getEndSessionMethod().getFullMethodName());
+          && CLEANUP_METHODS.contains(getMethodDescriptor().getFullMethodName());
     }
 
     void writeIfAudited(String result) {

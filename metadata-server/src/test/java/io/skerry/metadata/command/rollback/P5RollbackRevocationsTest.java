@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.command.cluster.PauseJob;
 import io.skerry.metadata.command.identity.DeleteUser;
 import io.skerry.metadata.command.identity.RevokeUser;
 import io.skerry.metadata.model.Row;
@@ -19,6 +20,8 @@ import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -85,12 +88,15 @@ class P5RollbackRevocationsTest {
     lost.runOk(new RevokeUser(5, ADMIN, "bob"));
     restored.assertRejected(ErrorCode.NOT_FOUND, new AcknowledgeRollback(2_500, ADMIN, true));
     restored.runOk(proof());
+    PauseJob resume = new PauseJob(ADMIN, Job.GC, Duration.ZERO, 3_500);
+    restored.assertRejected(ErrorCode.INVALID_ARGUMENT, resume);
     assertInstanceOf(
         Outcome.Rejected.class, restored.run(new AcknowledgeRollback(4_000, ALICE, true)));
     restored.assertRejected(
         ErrorCode.INVALID_ARGUMENT, new AcknowledgeRollback(4_000, ADMIN, false));
     restored.runOk(new AcknowledgeRollback(4_000, ADMIN, true));
     assertFalse(proof().isNew(restored.store()));
+    restored.runOk(resume);
 
     lost.runOk(new RevokeUser(6, ADMIN, "alice"));
     restored.runOk(proof());
