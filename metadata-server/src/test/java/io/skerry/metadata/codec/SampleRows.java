@@ -339,7 +339,7 @@ public final class SampleRows {
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
           new FeedTimeline(3, 77, 5),
-          INODE.withVersion(INODE.version() - 1).withAppended(512, INODE.size() + 1, 7),
+          INODE.withVersion(2).withAppended(INODE.version() - 1, INODE.size() + 1, 7),
           new Timeline(77, 5, 6, 7, 8),
           RecentRevocations.NONE.plus(77, true, "a"),
           new Rollback(
