@@ -94,7 +94,8 @@ class Site:
         self.skerry("user", "create", name)
         device = copy.copy(self)
         device.name = name
-        device.command = "env", f"SKERRY_CONFIG={work}/{name}.yaml", f"XDG_STATE_HOME={work}/state-{name}", launcher
+        variables = f"SKERRY_CONFIG={work}/{name}.yaml", f"XDG_STATE_HOME={work}/state-{name}"
+        device.command = "env", "-u", "SKERRY_DIR", *variables, launcher
         device.skerry("join", "-", input=self.skerry("token", "create", "user", name))
         return device
 
