@@ -154,8 +154,9 @@ class Writer:
     computed from the changes, never from what a cluster returns.
     """
 
-    def __init__(self, directory, *roots):
-        self.directory, self.roots = directory, list(roots)
+    def __init__(self, directory, *roots, follows=False):
+        """`follows` is for a mount that finds the primary itself. Only its open files can become read-only."""
+        self.directory, self.roots, self.follows = directory, list(roots), follows
         self.rng, self.numbers = random.Random(seed + directory), itertools.count()
         self.ledger, self.hashes = [(0, {})], {}
         for name in directory, f"{directory}-staging":
@@ -210,7 +211,7 @@ class Writer:
         try:
             apply()
         except OSError as error:
-            if error.errno == errno.EROFS:
+            if error.errno == errno.EROFS and not self.follows:
                 return self.follow_primary()
             print(f"a change was not acknowledged: {error}")
             if (found := contents(self.path(""))) != files:
@@ -504,6 +505,10 @@ def copy_locked_snapshot(writer):
     require_equal(expected, contents(work / "release"), "the copied snapshot")
 
 
+def synchronized(folder):
+    return {name: it for name, it in contents(folder).items() if not name.startswith(".skerry-sync/")}
+
+
 def lose_site(alice, mount):
     """Loses site a with changes that only it and alice's folder have. Returns the folder's contents."""
     folder = work / "folder"
@@ -532,9 +537,9 @@ def lose_site(alice, mount):
     delay = time.monotonic() - promoted
     require(delay <= 15, f"the mount wrote only {delay:.1f} s after the failover")
     print(f"failover: the mount wrote at b after {delay:.1f} s")
-    expected = contents(folder)
+    expected = synchronized(folder)
     alice.skerry("sync", folder, "/notes/folder")
-    require_equal(expected, contents(folder), "the folder after the failover")
+    require_equal(expected, synchronized(folder), "the folder after the failover")
     require_notes(b, expected, "after-failover")
     return expected
 
@@ -547,7 +552,7 @@ def require_notes(site, expected, label):
 def whole_site():
     alice = link_site()
     mount = alice.mount("team")
-    writer = Writer("live", mount)
+    writer = Writer("live", mount, follows=True)
     standby = use_standby(writer)
     copy_locked_snapshot(writer)
     for primary in a, b:

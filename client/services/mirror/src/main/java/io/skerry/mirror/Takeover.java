@@ -67,7 +67,7 @@ final class Takeover {
   static Optional<Duration> delay(Holder here, Holder there, boolean decisive) {
     return switch (here) {
       case NO_SERVICE -> Optional.of(there == Holder.ACTIVE_SERVICE ? GRACE : Duration.ZERO);
-      case SILENT_SERVICE -> Optional.of(GRACE);
+      case SILENT_SERVICE -> Optional.of(there == Holder.THIS_SERVICE ? Duration.ZERO : GRACE);
       case ACTIVE_SERVICE ->
           Optional.of(decisive ? GRACE.multipliedBy(2) : GRACE)
               .filter(_ -> there == Holder.THIS_SERVICE);
