@@ -44,6 +44,15 @@ public final class UserRevoke extends AdminCommand {
                 "%s is from site %s; while that site is a primary, revoke the user there too"
                     .formatted(name, it))
         .ifPresent(terminal()::note);
+    // After a switchover, this cluster's own users work at the other site.
+    cluster.mirrors().list().stream()
+        .filter(link -> user.homeSite().isEmpty() && !link.role().isWritable())
+        .map(link -> link.peer().siteName())
+        .distinct()
+        .map(
+            it ->
+                "warning: this cluster is a replica of site " + it + "; revoke the user there too")
+        .forEach(terminal()::error);
     if (user.provider().isPresent()) {
       terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
     }
