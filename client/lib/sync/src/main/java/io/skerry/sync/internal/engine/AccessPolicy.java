@@ -228,7 +228,7 @@ final class AccessPolicy {
     if (step.target() == Side.LOCAL) {
       return wanted;
     }
-    String what = "was deleted in the cluster and is created again ";
+    String what = "is gone from the cluster and is created again ";
     if (!defaults(TreePath.parent(step.path())).isEmpty()) {
       return wanted; // It was not restricted, or it would be withheld.
     }

@@ -95,7 +95,7 @@ final class Pass {
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
-    rebinder = new Rebinder(pair, tracker, reader);
+    rebinder = new Rebinder(pair, tracker, reader, restrictions, access);
   }
 
   /// @param dirty subtrees to scan on both sides

@@ -40,6 +40,7 @@ final class Rebinder {
   private final PairContext pair;
   private final PassTracker tracker;
   private final ContentHasher reader;
+  private final Restrictions restrictions;
   private final ReplayLog log;
   private final Map<String, LostChange> lost;
 
@@ -49,12 +50,24 @@ final class Rebinder {
   /// The paths whose change this pass has found to be missing.
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
-  Rebinder(PairContext pair, PassTracker tracker, ContentHasher reader) throws IOException {
+  Rebinder(
+      PairContext pair,
+      PassTracker tracker,
+      ContentHasher reader,
+      Restrictions restrictions,
+      AccessPolicy access)
+      throws IOException {
     this.pair = pair;
+    this.restrictions = restrictions;
     this.tracker = tracker;
     this.reader = reader;
     log = new ReplayLog(pair);
     lost = pair.state().lostChanges();
+    for (LostChange change : lost.values()) {
+      if (change.held().remote().attributes().hasAcl()) {
+        access.restoresWithoutAcl(change.path());
+      }
+    }
   }
 
   /// Returns the differences from the corrected base.
@@ -84,7 +97,7 @@ final class Rebinder {
       tracker.notice(
           "the failover lost changes to "
               + missing.size()
-              + " of the synchronized paths; applying them again");
+              + " of the paths; they count as local changes again");
     }
     return withoutUnchanged(items);
   }
@@ -192,6 +205,12 @@ final class Rebinder {
       return held; // Only a change of permissions was lost, and the entry has been replaced since.
     }
     missing.add(change.path());
+    if (found.isFile()
+        && !found.attributes().hasAcl()
+        && held.remote().attributes().hasAcl()
+        && !isVersion(found, held)) {
+      restrictions.addLost(change.path(), false); // The lost ACL may have protected the content.
+    }
     if (known.isPresent()) {
       return bind(known.get(), found);
     }
@@ -281,7 +300,9 @@ final class Rebinder {
         applied.add(change);
       }
     }
-    log.add(applied);
+    if (pair.options().direction().modifies(Side.REMOTE)) {
+      log.add(applied);
+    }
     pair.state()
         .update(
             () -> {

@@ -201,6 +201,26 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @Test
+  void contentWhoseAclWasLostStaysPrivate() throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    laptop.disk.write("new", "secret");
+    laptop.sync();
+    cluster.addAcl("new");
+    cluster.addAcl("f");
+    laptop.disk.write("f", "secret too");
+    laptop.sync();
+    cluster.failOver(point);
+
+    laptop.sync();
+
+    assertEquals(List.of("secret", "secret too"), List.of(cluster.read("new"), cluster.read("f")));
+    for (String path : List.of("new", "f")) {
+      assertEquals(0, cluster.entry(path).attributes().mode() & 077, path);
+      assertTrue(laptop.wasWarned(path), path);
+    }
+  }
+
+  @Test
   void lostMassDeletionNeedsConfirmationAgain() throws IOException {
     laptop.disk.write("h", "third");
     converge();
