@@ -13,6 +13,7 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.ReplayLog;
 import io.skerry.sync.internal.plan.AttributeMerge;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,6 +41,7 @@ final class DivergenceMerge {
   private final TreeView primary;
   private final ClusterEndpoint target;
   private final TreeChanges mine;
+  private final ReplayLog replayed;
   private volatile TreeChanges theirs = TreeChanges.NONE;
 
   /// The paths of the snapshot whose entries the former primary has rewritten, moved or deleted.
@@ -58,6 +60,7 @@ final class DivergenceMerge {
     this.oldBase = oldBase;
     this.base = base;
     this.primary = base.live();
+    this.replayed = new ReplayLog(target::annotation);
     for (Change change : mine.list()) {
       removedPath(change).ifPresent(superseded::add);
       if (DivergenceRescue.needsSaving(change)) {
@@ -192,6 +195,10 @@ final class DivergenceMerge {
 
   private void save(String path) throws IOException {
     FileStatus file = old.stat(path);
+    if (isReplayed(path, file)) {
+      stored.add(path);
+      return;
+    }
     String place = rescue.place(path);
     stored.add(place);
     Entry entry = target.stat(place);
@@ -211,6 +218,13 @@ final class DivergenceMerge {
       // A user has just changed it.
     }
     rescue.saveCopy(path, file);
+  }
+
+  /// Returns whether a synchronized folder has brought this version of the former primary's entry
+  /// to the new one since the failover, whatever has become of it there.
+  private boolean isReplayed(String path, FileStatus status) throws IOException {
+    long since = base.taken().toEpochMilli();
+    return replayed.contains(path, ClusterEndpoint.entry(status), failover -> failover >= since);
   }
 
   /// Returns empty if the file had this name in the snapshot, so that the new primary removed it.
@@ -235,6 +249,7 @@ final class DivergenceMerge {
     Optional<FileStatus> before =
         earlier.isEmpty() ? Optional.empty() : base.tree().find(earlier.get());
     if (!(before.isPresent() && isUnchanged(before.get(), found))
+        && !isReplayed(place, found)
         && !oldBase.hasSeen(path, primary, found)) {
       return Optional.empty();
     }
@@ -260,6 +275,8 @@ final class DivergenceMerge {
   private void createEmpty(Change change) throws IOException {
     if (change.type() != FileType.DIRECTORY) {
       rescue.notApplied(change);
+    } else if (isReplayed(change.path(), old.stat(change.path()))) {
+      stored.add(change.path());
     } else if (target.stat(rescue.place(change.path())).isAbsent()) {
       rescue.attempt(change.path(), () -> rescue.directory(change.path()));
     } else {
@@ -292,6 +309,7 @@ final class DivergenceMerge {
         before.isDirectory()
             ? found.get().isDirectory()
             : isUnchanged(before, found.get())
+                || isReplayed(path.get(), found.get())
                 || oldBase.hasSeen(mine.later(earlier).orElse(earlier), primary, found.get());
     if (!unchanged || !apply(path.get(), entry, new Operation.Delete())) {
       rescue.notApplied(change);

@@ -148,6 +148,16 @@ public final class ClusterEndpoint implements Endpoint {
     return exact ? Optional.empty() : Optional.of(handovers);
   }
 
+  /// Returns the entry for a status, with only its permission bits and modification time.
+  public static Entry entry(FileStatus status) {
+    return ClusterTree.entry(status);
+  }
+
+  /// See [Relocatable#annotation].
+  public byte[] annotation(String directory) throws IOException {
+    return handovers.annotation(directory);
+  }
+
   /// Returns whether the root exists.
   ///
   /// @throws IOException if it is inaccessible or not a directory

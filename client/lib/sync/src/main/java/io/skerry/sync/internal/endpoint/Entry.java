@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.endpoint;
 
 import io.skerry.sync.EntryType;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What an endpoint holds at one path. Observing an untouched entry twice gives equal values.
@@ -167,6 +168,12 @@ public record Entry(
         && size == other.size
         && detail.equals(other.detail)
         && attributes.mtime() == other.attributes.mtime();
+  }
+
+  /// Returns whether this is a file whose time has no fraction. Archives and build tools give one
+  /// such time to many files, so it says little about the content.
+  public boolean hasCoarseTime() {
+    return isFile() && attributes.mtime() % TimeUnit.SECONDS.toNanos(1) == 0;
   }
 
   /// Returns a copy that matches no observation, so that the next scan examines the content.

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /// Corrects the base after the remote side has moved to a mirror, so that the ordinary planner does
 /// the rest.
@@ -30,8 +29,7 @@ import java.util.concurrent.TimeUnit;
 /// makes the change a local one. If the new primary has a version that this device does not know,
 /// the path loses its base, so that both are kept.
 final class Rebinder {
-  /// Archives and build tools give many files one time without a fraction, which says little about
-  /// their content. Such files are compared by content up to this size.
+  /// Files with a [coarse time][Entry#hasCoarseTime] are compared by content up to this size.
   private static final long MAX_COMPARED_BYTES = 1 << 20;
 
   /// Differs from the digest of any content.
@@ -61,12 +59,21 @@ final class Rebinder {
     this.restrictions = restrictions;
     this.tracker = tracker;
     this.reader = reader;
-    log = new ReplayLog(pair);
+    log = new ReplayLog(this::annotation);
     lost = pair.state().lostChanges();
     for (LostChange change : lost.values()) {
       if (change.held().remote().attributes().hasAcl()) {
         access.restoresWithoutAcl(change.path());
       }
+    }
+  }
+
+  private byte[] annotation(String directory) throws IOException {
+    try {
+      return pair.remote().relocatable().orElseThrow().annotation(directory);
+    } catch (IOException e) {
+      pair.describe(directory, e);
+      return new byte[0];
     }
   }
 
@@ -157,9 +164,7 @@ final class Rebinder {
     }
     long contents =
         candidates.stream().filter(found::resembles).map(Entry::digest).distinct().count();
-    boolean coarse =
-        found.attributes().mtime() % TimeUnit.SECONDS.toNanos(1) == 0
-            && found.size() <= MAX_COMPARED_BYTES;
+    boolean coarse = found.hasCoarseTime() && found.size() <= MAX_COMPARED_BYTES;
     // Only the owner can set the time, so another device may have uploaded a version without it.
     boolean doubtful = contents == 0 ? lost.containsKey(item.path()) : contents > 1 || coarse;
     return doubtful
@@ -301,7 +306,7 @@ final class Rebinder {
       }
     }
     if (pair.options().direction().modifies(Side.REMOTE)) {
-      log.add(applied);
+      log.add(pair, applied);
     }
     pair.state()
         .update(

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Finds the remote renames that a device had not seen when the remote side moved to a mirror.
@@ -41,7 +40,7 @@ final class RenameMatcher {
       Entry file = item.hasBase() ? item.base().remote() : item.on(Side.REMOTE);
       long mtime = file.attributes().mtime();
       if (file.isFile()
-          && mtime % TimeUnit.SECONDS.toNanos(1) != 0
+          && !file.hasCoarseTime()
           && (item.hasBase() ? hasDeparted(item) : !taken.contains(item.path()))) {
         (item.hasBase() ? departed : arrived)
             .computeIfAbsent(

@@ -17,36 +17,59 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 
-/// Tells the other devices which of the versions that a failover lost have been applied again or
-/// superseded. A device that still holds such a version then treats it as outdated, and not as a
+/// Records which of the versions that a failover lost have been applied again or superseded. A
+/// device that still holds such a version, or a failback, then treats it as outdated, and not as a
 /// conflict or a new file. Thread-safe.
 ///
 /// The log is an annotation of the closest remaining directory: the ID of the failover, and a hash
-/// of the name, size and time of each version. Without a record, a device keeps its version.
-final class ReplayLog {
+/// of the name, size and time of each version. Without a record, a version is kept.
+public final class ReplayLog {
   private static final int MAX_VERSIONS = 4_000;
 
-  private final PairContext pair;
-  private final Map<Location, Set<Long>> cache = new ConcurrentHashMap<>();
+  private final Annotations annotations;
+  private final Map<String, Page> cache = new ConcurrentHashMap<>();
+
+  /// See [Relocatable#annotation].
+  public interface Annotations {
+    byte[] read(String directory) throws IOException;
+  }
+
+  private record Page(long failover, Set<Long> keys) {}
 
   private record Location(long failover, String directory) {}
 
-  ReplayLog(PairContext pair) {
-    this.pair = pair;
+  /// Creates a log that reads each directory once.
+  public ReplayLog(Annotations annotations) {
+    this.annotations = annotations;
   }
 
-  /// Returns whether the held version of a change is recorded.
+  /// Returns whether a version of a path is recorded, and is identified by its size and time.
+  ///
+  /// @param failovers selects the failovers by their ID, which is the time in epoch milliseconds
+  public boolean contains(String path, Entry version, LongPredicate failovers) throws IOException {
+    return !version.hasCoarseTime()
+        && contains(path, directory -> key(directory, path, version, false), failovers);
+  }
+
+  /// Returns whether the held version of a change, or its deletion, is recorded.
   boolean contains(LostChange change) throws IOException {
-    for (String at = change.path(); !at.isEmpty(); ) {
+    return contains(
+        change.path(), directory -> key(directory, change), id -> id == change.failover().id());
+  }
+
+  private boolean contains(String path, ToLongFunction<String> key, LongPredicate failovers)
+      throws IOException {
+    for (String at = path; !at.isEmpty(); ) {
       at = TreePath.parent(at);
-      Location location = new Location(change.failover().id(), at);
-      Set<Long> keys = cache.get(location);
-      if (keys == null) {
-        keys = read(location);
-        cache.put(location, keys);
+      Page page = cache.get(at);
+      if (page == null) {
+        page = read(at);
+        cache.put(at, page);
       }
-      if (keys.contains(key(at, change))) {
+      if (failovers.test(page.failover()) && page.keys().contains(key.applyAsLong(at))) {
         return true;
       }
     }
@@ -54,7 +77,7 @@ final class ReplayLog {
   }
 
   /// Records all versions of the changes, as far as the user may write their directories.
-  void add(List<LostChange> changes) throws IOException {
+  void add(PairContext pair, List<LostChange> changes) throws IOException {
     Map<Location, Set<Long>> added = new HashMap<>();
     for (LostChange change : changes) {
       String path = change.path();
@@ -74,61 +97,47 @@ final class ReplayLog {
         .forEach(
             List.copyOf(added.entrySet()),
             PairContext.NETWORK_THREADS,
-            it -> write(it.getKey(), it.getValue()));
+            it -> write(pair, it.getKey(), it.getValue()));
   }
 
-  /// Identifies the held version, or the deletion of the last one.
   private static long key(String directory, LostChange change) {
-    return key(
-        directory,
-        change.path(),
-        change.versions().get(0).remote(),
-        change.held().remote().isAbsent());
+    boolean deleted = change.held().remote().isAbsent();
+    return key(directory, change.path(), change.versions().get(0).remote(), deleted);
   }
 
   /// The content is left out, because users who cannot read the file could test guesses of it.
   private static long key(String directory, String path, Entry version, boolean deleted) {
     String name = directory.isEmpty() ? path : path.substring(directory.length() + 1);
-    String text =
-        String.join(
-            "\0",
-            name,
-            version.type().name(),
-            version.detail(),
-            version.size() + " " + version.attributes().mtime() + " " + deleted);
+    String numbers = version.size() + " " + version.attributes().mtime() + " " + deleted;
+    String text = String.join("\0", name, version.type().name(), version.detail(), numbers);
     return Digest.of(text.getBytes(UTF_8)).first();
   }
 
-  private Set<Long> read(Location location) throws IOException {
-    Set<Long> keys = new LinkedHashSet<>();
-    try {
-      ByteBuffer value = ByteBuffer.wrap(remote().annotation(location.directory()));
-      if (value.remaining() >= Long.BYTES && value.getLong() == location.failover()) {
-        while (value.remaining() >= Long.BYTES) {
-          keys.add(value.getLong());
-        }
-      }
-    } catch (IOException e) {
-      pair.describe(location.directory(), e);
+  private Page read(String directory) throws IOException {
+    ByteBuffer value = ByteBuffer.wrap(annotations.read(directory));
+    Page page =
+        new Page(value.remaining() < Long.BYTES ? 0 : value.getLong(), new LinkedHashSet<>());
+    while (value.remaining() >= Long.BYTES) {
+      page.keys().add(value.getLong());
     }
-    return keys;
+    return page;
   }
 
-  private void write(Location location, Set<Long> added) throws IOException {
-    Set<Long> keys = read(location);
+  private void write(PairContext pair, Location location, Set<Long> added) throws IOException {
+    Page page = read(location.directory());
+    Set<Long> keys = page.failover() == location.failover() ? page.keys() : new HashSet<>();
     if (keys.addAll(added)) {
       int count = Math.min(keys.size(), MAX_VERSIONS);
       ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + count)).putLong(location.failover());
       keys.stream().limit(count).forEach(value::putLong);
       try {
-        remote().setAnnotation(location.directory(), value.array());
+        pair.remote()
+            .relocatable()
+            .orElseThrow()
+            .setAnnotation(location.directory(), value.array());
       } catch (IOException e) {
         pair.describe(location.directory(), e);
       }
     }
-  }
-
-  private Relocatable remote() {
-    return pair.remote().relocatable().orElseThrow();
   }
 }
