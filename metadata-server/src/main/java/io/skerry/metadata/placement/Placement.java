@@ -7,6 +7,7 @@ import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -62,7 +63,7 @@ public final class Placement {
   }
 
   /// Returns the site of each writer that is among the given nodes.
-  private static List<String> writerSites(PlacementGroup group, SortedMap<Integer, String> sites) {
+  private static List<String> writerSites(PlacementGroup group, Map<Integer, String> sites) {
     return group.writers().stream().filter(sites::containsKey).map(sites::get).toList();
   }
 

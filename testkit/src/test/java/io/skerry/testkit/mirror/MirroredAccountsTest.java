@@ -40,13 +40,14 @@ import org.junit.jupiter.api.io.TempDir;
 class MirroredAccountsTest {
   private static final int SHIFT = 1 << 30;
   private static TwoSites sites;
-
-  private final Skerry first = sites.a().admin();
-  private final Skerry second = sites.b().admin();
+  private static Skerry first;
+  private static Skerry second;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
     sites = new TwoSites(directory);
+    first = sites.a().admin();
+    second = sites.b().admin();
   }
 
   @AfterAll

@@ -156,7 +156,7 @@ class P5PartnerCredentialTest {
       assertEquals("old", s3.getObjectAsBytes(it -> it.bucket(bucket).key("old")).asUtf8String());
       String refusal =
           TestGateway.assertError("AccessDenied", () -> put(s3, bucket, "new")).getMessage();
-      assertTrue(refusal.contains(atA.endpoint().toString()), refusal);
+      assertTrue(String.valueOf(refusal).contains(atA.endpoint().toString()), refusal);
 
       TwoSites.at(sites.b(), link).failover(false);
       put(s3, bucket, "new");

@@ -102,13 +102,17 @@ public final class TwoSites implements AutoCloseable {
 
   /// Runs one complete round of a link whose service is not running.
   public static void runOnce(Path link) throws IOException {
-    try (MirrorService service = MirrorService.open(link, System.out::println)) {
+    try (MirrorService service = open(link)) {
       service.runOnce();
     }
   }
 
+  private static MirrorService open(Path link) throws IOException {
+    return MirrorService.open(link, System.out::println);
+  }
+
   public void startService(Path link) throws IOException {
-    MirrorService service = MirrorService.open(link, System.out::println);
+    MirrorService service = open(link);
     services.put(link, new Running(service, Thread.ofPlatform().daemon().start(service::run)));
   }
 

@@ -8,6 +8,7 @@ import static io.skerry.proto.types.NamespaceRole.WRITER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -87,7 +88,7 @@ class MirroredPolicyTest {
         if (random.nextBoolean()) {
           side.receive(side.equals(first) ? second : first);
         } else {
-          NamespaceRole role = NamespaceRole.values()[random.nextInt(4)];
+          NamespaceRole role = List.of(NamespaceRole.values()).get(random.nextInt(4));
           // A grant that this side has not received is concurrent with the revocation.
           revoked =
               role == NONE

@@ -59,7 +59,7 @@ final class AccountIdMapTest {
               .mapToObj(
                   i -> i < 3 ? user(ids.get(i), "a", i + 1) : user(ids.get(i), "b", ids.get(i)))
               .toList();
-      AccountIdMap map = AccountIdMap.between(source, target, Flow.values()[run % 3]);
+      AccountIdMap map = AccountIdMap.between(source, target, List.of(Flow.values()).get(run % 3));
       for (int id = 1; id <= 12; id++) {
         assertEquals(id, map.inverse().uid(map.uid(id)), "run " + run);
         assertEquals(id ^ SHIFT, map.inverse().uid(map.uid(id ^ SHIFT)), "run " + run);

@@ -69,7 +69,8 @@ final class RoutingProxy implements InvocationHandler {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the method determines the type of the list
+  // The method determines the type of the list, and a proxy equals only itself.
+  @SuppressWarnings({"unchecked", "ReferenceEquality"})
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given)
       throws Throwable {
     Object[] arguments = given == null ? new Object[0] : given;

@@ -19,6 +19,7 @@ import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.wire.PartnerMessages;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +260,7 @@ final class SiteTracker implements AutoCloseable {
   /// @param all false omits those whose last request failed
   void askPartners(Site site, boolean all) {
     Set<Site> asked = new HashSet<>();
-    Map<Site, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
+    Map<Site, CompletableFuture<?>> pending = new HashMap<>();
     do {
       for (Site partner : partners(site)) {
         if ((all || partner.failure().isEmpty()) && asked.add(partner)) {
@@ -326,7 +327,7 @@ final class SiteTracker implements AutoCloseable {
         monitoring = true;
         var unused =
             timer.scheduleWithFixedDelay(this::monitor, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        var alsoUnused =
+        var unusedCheck =
             timer.scheduleWithFixedDelay(
                 this::check, FIRST_CHECK_MILLIS, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -384,7 +385,7 @@ final class SiteTracker implements AutoCloseable {
       timer.shutdownNow();
       workers.shutdownNow();
     }
-    connections().stream().filter(it -> it != home()).forEach(SiteConnection::close);
+    connections().stream().filter(it -> !it.equals(home())).forEach(SiteConnection::close);
     home().close();
   }
 }
