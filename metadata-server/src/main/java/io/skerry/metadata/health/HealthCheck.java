@@ -157,8 +157,7 @@ public final class HealthCheck {
                 backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
-        Stream.concat(warnings(snapshot, protection).stream(), mirrors.importWarnings(snapshot))
-            .toList(),
+        warnings(snapshot, protection, mirrors),
         work.stream().map(progress::movement).toList(),
         syncJobs,
         mirrors,
@@ -281,9 +280,11 @@ public final class HealthCheck {
         .flatMap(lines -> lines);
   }
 
-  private List<HealthNotice> warnings(RootGroupSnapshot snapshot, ProtectionReport protection) {
+  private List<HealthNotice> warnings(
+      RootGroupSnapshot snapshot, ProtectionReport protection, MirrorHealth mirrors) {
     List<HealthNotice> warnings = new ArrayList<>();
     protection.warning().ifPresent(warnings::add);
+    warnings.addAll(mirrors.importWarnings(snapshot));
     external.providerWarning().get().ifPresent(warnings::add);
     ImportedProviderReport.warning(snapshot, groups).ifPresent(warnings::add);
     if (groups.root().voters().size() == 1) {

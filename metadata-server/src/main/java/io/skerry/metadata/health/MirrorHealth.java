@@ -69,7 +69,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   }
 
   /// Returns a warning for each link whose recent imports differ from their source.
-  Stream<HealthNotice> importWarnings(RootGroupSnapshot snapshot) {
+  List<HealthNotice> importWarnings(RootGroupSnapshot snapshot) {
     List<HealthNotice> lines = new ArrayList<>();
     links.forEach(
         (name, own) -> {
@@ -80,7 +80,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
                     .count();
             if (recent > 0) {
               String text =
-                  "mirror %1$s has %2$d new notice(s) about imported accounts; see: skerry mirror status %1$s"
+                  "mirror %1$s has %2$d new import notice(s); see: skerry mirror status %1$s"
                       .formatted(link.name(), recent);
               lines.add(
                   new HealthNotice(
@@ -88,7 +88,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
             }
           }
         });
-    return lines.stream();
+    return lines;
   }
 
   private String describe(Mirror link) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.AclEntry;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Keys;
 import io.skerry.client.admin.MirroredAccess;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.LinkDirectory;
@@ -19,6 +20,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +128,10 @@ class MirroredAccountsTest {
     assertTrue(second.cluster().findUser("leaver").isPresent());
     TwoSites.at(sites.a(), link).pause();
     sites.startService(link);
+    // The service must notice that b has replaced the key for which the accounts are encrypted.
+    Keys keys = second.cluster().keys();
+    keys.rotateMac(Duration.ZERO);
+    keys.awaitMacRetirement(keys.retireMac(true), _ -> {});
     first.cluster().deleteUser("leaver");
     await().until(() -> second.cluster().findUser("leaver").isEmpty());
     sites.stopService(link);

@@ -230,7 +230,11 @@ final class AccountUpdate {
         continue;
       }
       counters.put(gid, sent.getValue());
-      var _ = member ? gids.add(gid) : gids.remove(gid);
+      if (member) {
+        gids.add(gid);
+      } else {
+        gids.remove(gid);
+      }
     }
     setHistory(account.history().withMemberships(counters));
     setGroups(user, List.copyOf(gids));

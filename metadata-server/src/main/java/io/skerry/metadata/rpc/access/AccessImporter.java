@@ -75,9 +75,9 @@ final class AccessImporter {
       recordImport(context, document, changed ? "" : digest);
     }
     if (changed) {
-      if (before.imported().sequence() == 0 && !context.isLocal(rows)) {
+      if (pairing && before.imported().sequence() == 0 && !context.isLocal(rows)) {
         notices.add(
-            "the first administrator of %s (uid 0) is merged with this cluster's, for the ownership of files only"
+            "admin (uid 0) of %s is merged with the local one, for the ownership of files only"
                 .formatted(context.link().config().peer().siteName()));
       }
       Audit.recordChange(
@@ -171,7 +171,8 @@ final class AccessImporter {
             name ->
                 notices.add(
                     RequestMapper.sanitize(name)
-                        + " was not merged; both sites need an account of that name, and the source's needs access to the namespace"));
+                        + " was not merged; both sites need an account of that name,"
+                        + " and the source's needs access to the namespace"));
     return notices;
   }
 

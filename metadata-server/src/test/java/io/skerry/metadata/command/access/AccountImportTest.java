@@ -180,7 +180,8 @@ final class AccountImportTest {
     assertEquals(
         List.of(
             "user alice of a has uid 1073742824 here instead of 1000",
-            "user bob of a is bob.a (uid 1073742825) here, because its name is taken; if both are the same, repeat mirror token and create with --merge bob"),
+            "user bob of a is bob.a (uid 1073742825) here, because its name is taken;"
+                + " if both are the same, repeat mirror token and create with --merge bob"),
         notices.stream().filter(it -> it.startsWith("user")).toList());
     assertEquals(List.of("alice", "bob", "bob.a", "carol", "oncall"), second.users());
     assertEquals(1001 ^ SHIFT, second.user("bob.a").gid());
