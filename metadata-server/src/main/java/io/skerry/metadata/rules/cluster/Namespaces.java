@@ -42,7 +42,8 @@ public final class Namespaces {
       if (link.role() == MirrorConfig.Role.REPLICA) {
         throw new RejectedException(
             ErrorCode.READ_ONLY,
-            "the namespace is the replica of mirror %s; change its roles, shares, quotas and settings at the primary, %s"
+            ("the namespace is the replica of mirror %s; change its roles, shares, quotas and"
+                    + " settings at the primary, %s")
                 .formatted(link.name(), link.config().peer().describe()));
       } else if (!link.role().isWritable()) {
         throw RejectedException.readOnly(link);
