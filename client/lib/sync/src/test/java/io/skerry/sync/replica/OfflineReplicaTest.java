@@ -118,7 +118,9 @@ class OfflineReplicaTest {
 
   private void tamper(String file, String sql) throws IOException {
     replica.close();
-    try (Database database = Database.open(Optional.of(directory.resolve(file)), 1, List.of())) {
+    int format = file.equals("state.db") ? 2 : 1;
+    try (Database database =
+        Database.open(Optional.of(directory.resolve(file)), format, List.of())) {
       for (String statement : sql.split(";", -1)) {
         database.execute(statement);
       }

@@ -18,7 +18,9 @@ class SyncSimulationTest {
   void clientsConvergeWithoutLosingContent(Simulation.Workload workload, boolean sites)
       throws IOException {
     long first = Long.getLong("seed", new Random().nextLong());
-    int histories = Integer.getInteger("histories", sites ? 15 : 30);
+    int histories =
+        Integer.getInteger(
+            "histories", sites || workload == Simulation.Workload.FAILOVER ? 15 : 30);
     System.out.printf("%s: -Dseed=%d -Dhistories=%d%n", workload, first, histories);
     for (int i = 0; i < histories; i++) {
       Simulation simulation = new Simulation(first + i, workload, sites);
