@@ -84,6 +84,8 @@ class P5MirrorIdentityTest {
           "EndMirrorPairing",
           "RenewSession",
           "EndSession",
+          "ExchangeProgress",
+          "KeepPartnerToken",
           "Multiplex");
 
   private static Skerry admin;
