@@ -54,11 +54,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT -> Optional.of(row);
       case DELETED_DIRECTORY, DELETED_DENTRY, HISTORY_INDEX, SUCCESSOR, TOMBSTONE ->
           Optional.of(row);
-      case COUNTER ->
-          Optional.of((Counter) row)
-              .filter(r -> r.kind() != Counter.Kind.RETAINED_BYTES)
-              .filter(r -> r.kind() != Counter.Kind.STORE_ROLLBACK)
-              .map(r -> new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
+      case COUNTER -> advanced((Counter) row);
       case MAP_VERSION -> Optional.of(new MapVersion(((MapVersion) row).version() + GAP));
       // The restored cluster has different metadata servers.
       case METADATA_GROUP ->
@@ -70,10 +66,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case ALLOCATION -> ((Allocation) row).isChunk() ? Optional.empty() : Optional.of(row);
       case SECRET -> ((Secret) row).kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(row);
       // Other backups may need chunks that were already unreferenced when this one was taken.
-      case BACKUP ->
-          Optional.of((Backup) row)
-              .filter(r -> r.id() == backup)
-              .map(r -> r.completed(untilMillis));
+      case BACKUP -> completedIfRestored((Backup) row);
       // An unreferenced chunk may have been deleted after the backup.
       case CHUNK ->
           Optional.of((Chunk) row)
@@ -108,6 +101,17 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);
     };
+  }
+
+  private static Optional<Row> advanced(Counter counter) {
+    return Optional.of(counter)
+        .filter(r -> r.kind() != Counter.Kind.RETAINED_BYTES)
+        .filter(r -> r.kind() != Counter.Kind.STORE_ROLLBACK)
+        .map(r -> new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
+  }
+
+  private Optional<Row> completedIfRestored(Backup row) {
+    return row.id() == backup ? Optional.of(row.completed(untilMillis)) : Optional.empty();
   }
 
   private ClusterIdentity withNewIncarnation(ClusterIdentity identity) {

@@ -138,11 +138,10 @@ public final class HealthCheck {
     List<HealthNotice> guarantees = addSiteGuarantees(snapshot, problems);
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     long missingReplicas = addMissingReplicas(repair, problems);
-    writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, mirrors));
     List<MovementTracker.Work> work = repair.work();
     return new Report(
-        status(writable && !tiering.blocksReads(), problems),
+        status(writable && !isBlocked(repair, tiering), problems),
         problems,
         missingReplicas,
         inconsistent,
@@ -163,6 +162,12 @@ public final class HealthCheck {
         mirrors,
         protection.protection(),
         tiering.stores());
+  }
+
+  private boolean isBlocked(RepairReport repair, TieringReport tiering) {
+    return ServerHealth.allFull(heartbeats.voters())
+        || repair.hasUnavailableGroup()
+        || tiering.blocksReads();
   }
 
   /// Returns the notices for the namespaces with `min-sites` that have no problem.

@@ -98,7 +98,8 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
             .recoveryPoint()
             .map(it -> ", recovery point " + it.sourceTime().truncatedTo(ChronoUnit.SECONDS))
             .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
-    return "mirror %s with %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
+    return ("mirror %s with %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts,"
+            + " %d divergent%s")
         .formatted(
             link.name(),
             link.config().peer().siteName(),

@@ -100,7 +100,8 @@ class DivergenceRescueTest extends TwoNamespaces {
 
     assertEquals(new DivergenceRescue.Result(Map.of(), List.of()), merge());
     assertEquals(
-        "{again/=, again/f=again/f, chmod=chmod, edited=new, link=x, renamed2=renamed, report=report.tmp, type/=}",
+        "{again/=, again/f=again/f, chmod=chmod, edited=new, link=x, renamed2=renamed,"
+            + " report=report.tmp, type/=}",
         tree("").toString());
     assertEquals(BOB_READS, files.attributes().acl(b + "edited").access());
     assertEquals("alice 600 chmod", show(b + "chmod"));
@@ -130,7 +131,8 @@ class DivergenceRescueTest extends TwoNamespaces {
         List.of("dir", "kept"),
         result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
     assertEquals(
-        "{both=from b, dir/=, dir/new=from b, equal=from a, kept=from b, private=from a, sparse=from b}",
+        "{both=from b, dir/=, dir/new=from b, equal=from a, kept=from b, private=from a,"
+            + " sparse=from b}",
         tree("").toString());
     assertEquals("alice 600 from a", show(b + "private"));
     String copy = b + result.copies().get("both");
@@ -157,7 +159,8 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals(
         List.of("public"), result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
     assertEquals(
-        "{log.1/=, log.1/f=from b, log.1/g=from a, log/=, log/f=rotated, secret/=, secret/sub/=, secret/sub/f=from b, y/=, y/f=from a}",
+        "{log.1/=, log.1/f=from b, log.1/g=from a, log/=, log/f=rotated, secret/=,"
+            + " secret/sub/=, secret/sub/f=from b, y/=, y/f=from a}",
         tree("").toString());
   }
 

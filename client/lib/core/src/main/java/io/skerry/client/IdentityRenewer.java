@@ -3,7 +3,7 @@ package io.skerry.client;
 import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.location.LocationFile;
+import io.skerry.client.spi.NamespaceSite;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -81,7 +81,7 @@ public final class IdentityRenewer implements AutoCloseable {
       return false;
     }
     // A mirror partner accepts the device without a current certificate.
-    if (config.locationFile().filter(it -> new LocationFile(it).read().homeSilent()).isPresent()) {
+    if (NamespaceSite.isHomeSilent(config)) {
       return false;
     }
     IdentityFiles files = config.identityFiles().get();

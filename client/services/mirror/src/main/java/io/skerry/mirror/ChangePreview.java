@@ -141,7 +141,8 @@ public record ChangePreview(List<LinkPreview> links, Stranded stranded, List<Str
       case FAILBACK ->
           link.promoted()
               ? other + " would become the primary again, with the changes of both sides"
-              : "if a failover has promoted %s, it would be reversed, with the changes of both sides"
+              : ("if a failover has promoted %s, it would be reversed, with the changes of"
+                      + " both sides")
                   .formatted(other);
     };
   }

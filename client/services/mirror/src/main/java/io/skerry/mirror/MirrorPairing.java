@@ -199,13 +199,15 @@ public final class MirrorPairing {
         .forEach(
             site ->
                 warnings.add(
-                    "clients on other machines cannot follow to %s, which has only loopback addresses; start its servers with --host"
+                    ("clients on other machines cannot follow to %s, which has only loopback"
+                            + " addresses; start its servers with --host")
                         .formatted(site.name())));
     plan.replaced()
         .ifPresent(
             old ->
                 warnings.add(
-                    "nothing freezes the replaced site %s any longer; if it returns, keep it away from clients"
+                    ("nothing freezes the replaced site %s any longer; if it returns, keep"
+                            + " it away from clients")
                         .formatted(old.peer().siteName())));
     return warnings;
   }

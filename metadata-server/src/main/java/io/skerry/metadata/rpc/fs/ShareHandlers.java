@@ -109,15 +109,6 @@ public final class ShareHandlers implements BindableService {
             grantee(ref),
             role,
             directory);
-    Namespace namespace = location.namespace();
-    String path =
-        calls
-            .scan(
-                location.replica(),
-                view ->
-                    Ancestry.of(view.forHistory(), namespace.id(), directory.id(), Share.MAX_DEPTH))
-            .map(it -> it.path(namespace))
-            .orElse('/' + namespace.name());
     // The path comes last, so that its names cannot pass for arguments.
     return Audit.recordChange(
         "SetShare %s %s inode=%d %s"
@@ -125,8 +116,18 @@ public final class ShareHandlers implements BindableService {
                 caller.names().of(grantee(ref)),
                 role.map(NamespaceRole::toString).orElse("deleted"),
                 directory.id().value(),
-                path),
+                path(location, directory)),
         () -> mutations.submit(root, caller, request.getId(), command).toReply());
+  }
+
+  private String path(RequestResolver.Location location, SetShare.Directory directory) {
+    Namespace namespace = location.namespace();
+    return calls
+        .scan(
+            location.replica(),
+            view -> Ancestry.of(view.forHistory(), namespace.id(), directory.id(), Share.MAX_DEPTH))
+        .map(it -> it.path(namespace))
+        .orElse('/' + namespace.name());
   }
 
   private Share.Grantee grantee(ShareRef ref) {

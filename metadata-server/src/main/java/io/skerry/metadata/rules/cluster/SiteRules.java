@@ -143,7 +143,8 @@ public final class SiteRules {
     if (layout.isWeakerThanReplicas()) {
       throw invalid(
           ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of"
-                  + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry"
+                  + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or"
+                  + " none: skerry"
                   + " namespace set NAME erasure-coding=...")
               .formatted(layout.scheme(), layout.shardsPerSite()));
     }

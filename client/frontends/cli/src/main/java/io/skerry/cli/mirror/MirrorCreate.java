@@ -70,7 +70,8 @@ final class MirrorCreate extends Subcommand {
       names = "--name",
       paramLabel = "LINK",
       description =
-          "Name of the link in both clusters (default: the namespace's). Several links are named NAMESPACE-LINK.")
+          "Name of the link in both clusters (default: the namespace's). Several links are"
+              + " named NAMESPACE-LINK.")
   private Optional<String> name = Optional.empty();
 
   @Option(names = "--pull", description = "Copy from the token's cluster to this one.")
@@ -199,7 +200,8 @@ final class MirrorCreate extends Subcommand {
     if (all && !pull && !missing.isEmpty()) {
       terminal()
           .note(
-              "some namespaces have no token; to link them too, run at the other cluster: skerry mirror token "
+              "some namespaces have no token; to link them too, run at the other cluster:"
+                  + " skerry mirror token "
                   + String.join(" ", missing));
     }
     if (failed || results.isEmpty()) {

@@ -72,7 +72,8 @@ final class MirrorFailover extends RoleSubcommand {
         .forEach(it -> terminal().note(it.description()));
     terminal()
         .note(
-            ("when %s is back, run at both sites: skerry mirror failback %s; if it is lost, link a new"
+            ("when %s is back, run at both sites: skerry mirror failback %s; if it is lost,"
+                    + " link a new"
                     + " cluster with skerry mirror create --replace")
                 .formatted(other, selection()));
     return exitCode;

@@ -41,7 +41,8 @@ final class MirrorSwitchover extends RoleSubcommand {
     if (!toPeer && (replica || !isDryRun())) {
       // The flag names the direction, so that a repetition never moves the role back.
       throw CommandException.of(
-          "the primary's administrator must hand its role over; run %s: skerry mirror switchover %s --to-peer"
+          ("the primary's administrator must hand its role over; run %s: skerry mirror"
+                  + " switchover %s --to-peer")
               .formatted(
                   replica ? "at " + links.getFirst().peer().siteName() : "at the primary",
                   selection()));

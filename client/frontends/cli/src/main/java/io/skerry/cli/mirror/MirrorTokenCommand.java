@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
     header = "Create one-time tokens that pair namespaces with another cluster.",
     description =
         "Run this at the cluster that accepts connections. Prints one token per namespace, and"
-            + " creates missing namespaces. A token's holder can read and change all files in its namespace.",
+            + " creates missing namespaces. A token's holder can read and change all files"
+            + " in its namespace.",
     footer = {"  skerry mirror token data >token", "  skerry mirror token --all >token"})
 final class MirrorTokenCommand extends Subcommand {
 
@@ -77,7 +78,8 @@ final class MirrorTokenCommand extends Subcommand {
       results.forEach(it -> terminal().step(it.token()));
       terminal()
           .note(
-              "within %s, run at the other cluster: skerry mirror create %s --token-file FILE, with --pull if this is the primary"
+              ("within %s, run at the other cluster: skerry mirror create %s --token-file"
+                      + " FILE, with --pull if this is the primary")
                   .formatted(
                       Quantity.formatDuration(lifetime),
                       several ? "--all" : results.getFirst().namespace()));

@@ -80,6 +80,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
   private volatile Behavior behavior = Behavior.HEALTHY;
   private volatile ReadFault readFault = ReadFault.NONE;
   private volatile UnaryOperator<Receipt.Builder> receiptRewriter = UnaryOperator.identity();
+  private volatile Runnable onRead = () -> {};
   private volatile boolean frozen;
   private volatile int truncatedBytes;
   private volatile int blocksPerFrame = 1;
@@ -92,6 +93,11 @@ public final class FakeStorage extends ChunkServiceImplBase {
 
   public void setBehavior(Behavior value) {
     behavior = value;
+  }
+
+  /// Runs a task at the start of every read, after counting it.
+  public void onRead(Runnable task) {
+    onRead = task;
   }
 
   public void setReadFault(ReadFault value) {
@@ -261,6 +267,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
       return;
     }
     reads.incrementAndGet();
+    onRead.run();
     StoredChunk stored = chunks.get(request.getCapability().getChunk());
     if (behavior == Behavior.UNRESPONSIVE) {
       return;

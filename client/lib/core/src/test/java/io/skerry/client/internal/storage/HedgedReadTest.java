@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -59,13 +58,12 @@ final class HedgedReadTest {
       try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
         writer.write(content);
       }
-      cluster.storages().forEach(storage -> storage.setBehavior(Behavior.CORRUPTING));
+      for (FakeStorage storage : cluster.storages()) {
+        storage.onRead(
+            () -> storage.setBehavior(storage.reads() > 2 ? Behavior.SLOW : Behavior.CORRUPTING));
+      }
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
-        FutureTask<byte[]> read = new FutureTask<>(() -> reader.stream().readAllBytes());
-        new Thread(read).start();
-        await().until(() -> cluster.storages().stream().allMatch(storage -> storage.reads() > 1));
-        cluster.storages().forEach(storage -> storage.setBehavior(Behavior.SLOW));
-        assertArrayEquals(content, read.get());
+        assertArrayEquals(content, reader.stream().readAllBytes());
       }
     }
   }
