@@ -312,6 +312,7 @@ def copy_initial_files(at_a, at_b):
     for site, users in (a, ["carol", "dave"]), (b, ["erin"]):
         for user in users:
             site.skerry("user", "create", user)
+    a.skerry("namespace", "grant", "one", "everybody", "reader")
     a.skerry("setfacl", "-m", "u:dave:r,u:admin:r", "/one/sparse")
     a.skerry("chown", "carol", "/one/sparse")
     service.start()
@@ -320,7 +321,8 @@ def copy_initial_files(at_a, at_b):
     service.start()
     await_recovery_point(at_a)
     require(not is_writable(at_b), "the replica is writable")
-    require(a.skerry("getfacl", "/one/hard") == b.skerry("getfacl", "/one/hard"), "the owner or ACL differs")
+    acls = [site.skerry("getfacl", "/one/hard") for site in (a, b)]
+    require(acls[0] == acls[1], f"the owner or ACL differs: {acls}")
     with open(at_b / "sparse", "rb") as file:
         require(os.lseek(file.fileno(), 0, os.SEEK_DATA) > 0, "a hole was filled")
     print("initial copy: service killed, then completed")
