@@ -72,8 +72,8 @@ final class MirrorPlanner {
     String keep =
         rows.on(source).promoted()
             ? "delete the link at both sides and merge them with a two-way link"
-            : ("run skerry mirror failover %1$s at %2$s, and then skerry mirror failback %1$s at both"
-                    + " sites")
+            : ("run skerry mirror failover %1$s at %2$s, and then skerry mirror failback %1$s"
+                    + " at both sites")
                 .formatted(rows.local().name(), rows.site(source.other()));
     return ("%s was restored or rolled back, and its replica %s may have newer data. To keep"
             + " that data, %s; to discard it, run skerry mirror failover --force %s at %s")

@@ -60,7 +60,7 @@ final class HedgedReadTest {
       }
       for (FakeStorage storage : cluster.storages()) {
         storage.onRead(
-            () -> storage.setBehavior(storage.reads() > 2 ? Behavior.SLOW : Behavior.CORRUPTING));
+            () -> storage.setBehavior(storage.reads() > 1 ? Behavior.SLOW : Behavior.CORRUPTING));
       }
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
         assertArrayEquals(content, reader.stream().readAllBytes());
