@@ -22,6 +22,8 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.text.Normalizer;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,7 @@ class ArchitectureTest {
     "io.skerry.metadata.rpc..",
     "io.skerry.metadata.codec..",
     "io.skerry.metadata.raft.transport..",
+    "io.skerry.metadata.raft.rollback..",
     "io.skerry.metadata.membership..",
     "io.skerry.metadata.leader..",
     "io.skerry.metadata.server.."
@@ -113,6 +116,7 @@ class ArchitectureTest {
                     .and(not(belongToAnyOf(ErrorTrailer.class, Macs.class)))
                     .or(resideInAnyPackage(CORE))
                     .or(belongToAnyOf(Normalizer.class, Normalizer.Form.class))
+                    .or(belongToAnyOf(URLEncoder.class, URLDecoder.class))
                     .or(describe("unit conversion", c -> c.getName().endsWith(".TimeUnit")))));
   }
 
@@ -215,6 +219,8 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(EDGES)
+            .and()
+            .doNotHaveSimpleName("ReplicaVerifier") // connects raft.rollback to a replica
             .should()
             .dependOnClassesThat(
                 resideInAPackage("io.grpc..")

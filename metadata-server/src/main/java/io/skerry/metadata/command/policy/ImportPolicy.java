@@ -18,8 +18,8 @@ import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -71,7 +71,8 @@ public record ImportPolicy(
     // The schedule that a former primary still has is the link's, but a new replica's is its own.
     HistoryPolicy own = row.replicaSchedule().orElse(copied ? HistoryPolicy.NONE : row.history());
     // The initial copy passes through the primary's old snapshots, with their old permissions.
-    Roles closed = Roles.OPEN.withDefaultRole(NamespaceRole.NONE).withAudience(Set.of());
+    Roles closed =
+        Roles.OPEN.withDefaultRole(NamespaceRole.NONE).withAudience(Collections.emptySet());
     Namespace next =
         with(row, copied ? policy : new MirroredPolicy(0, 0, closed, policy.settings()));
     return withOwnSchedule(next, own);

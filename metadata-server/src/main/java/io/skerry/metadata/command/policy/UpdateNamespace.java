@@ -23,8 +23,10 @@ import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.HistoryPolicy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Changes settings of one or more namespaces atomically. Rules that span several settings are
 /// checked against the new values. Outcome: the id of the first namespace.
@@ -42,13 +44,13 @@ public record UpdateNamespace(
     implements ClientCommand {
   public UpdateNamespace {
     names = names.stream().distinct().toList();
-    replicas = Set.copyOf(replicas);
+    replicas = Collections.unmodifiableSet(new TreeSet<>(replicas));
   }
 
   /// Changes namespaces that are not mirror replicas.
   public UpdateNamespace(
       Caller caller, List<String> names, NamespaceSettings changes, VoterLiveness liveness) {
-    this(caller, names, changes, liveness, Set.of());
+    this(caller, names, changes, liveness, Collections.emptySet());
   }
 
   @Override

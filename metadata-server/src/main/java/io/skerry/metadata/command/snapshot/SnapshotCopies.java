@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Keeps a replica's copies of the primary's snapshots. Changes only snapshots that this link has
@@ -68,13 +67,9 @@ public record SnapshotCopies(Overlay state, Mirror link, long nowNanos) {
 
   /// Deletes, renames and locks the copies to match the primary's snapshots.
   public void follow(List<SnapshotOriginal> originals) throws RejectedException {
-    Map<Long, List<SnapshotOriginal>> unmatched =
-        originals.stream()
-            .collect(
-                Collectors.groupingBy(
-                    SnapshotOriginal::createdNanos,
-                    TreeMap::new,
-                    Collectors.toCollection(ArrayList::new)));
+    Map<Long, List<SnapshotOriginal>> unmatched = new TreeMap<>();
+    originals.forEach(
+        it -> unmatched.computeIfAbsent(it.createdNanos(), _ -> new ArrayList<>()).add(it));
     // Scheduled snapshots can have the same time, so equal names are paired first.
     List<Snapshot> others = new ArrayList<>();
     for (Snapshot copy : all().stream().filter(it -> it.links().contains(link.id())).toList()) {

@@ -119,7 +119,8 @@ public record MirroredPolicy(int uid, int gid, Roles roles, NamespaceSettings se
   public MirroredPolicy withAudienceRenamed(String from, String to) {
     return withRoles(
         roles.withAudience(
-            Set.copyOf(roles.audience().stream().map(it -> it.equals(from) ? to : it).toList())));
+            new TreeSet<>(
+                roles.audience().stream().map(it -> it.equals(from) ? to : it).toList())));
   }
 
   /// Returns the partner's policy with this cluster's IDs. Leaves out the shares of directories

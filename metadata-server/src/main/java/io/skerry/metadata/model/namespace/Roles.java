@@ -45,7 +45,13 @@ public record Roles(
       NamespaceRole defaultRole,
       SortedMap<Integer, NamespaceRole> users,
       SortedMap<Integer, NamespaceRole> groups) {
-    this(defaultRole, users, groups, List.of(), /* linksAllowed= */ true, Set.of(LOCAL));
+    this(
+        defaultRole,
+        users,
+        groups,
+        List.of(),
+        /* linksAllowed= */ true,
+        Collections.singleton(LOCAL));
   }
 
   public Roles withShares(List<Share> changed) {

@@ -11,6 +11,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,7 +68,7 @@ public record Caller(
         scope.directory() == 0 ? CallerGrants.CHECKED : CallerGrants.NONE,
         AccountNames.NUMERIC,
         Optional.empty(),
-        Set.of(Roles.LOCAL));
+        Collections.singleton(Roles.LOCAL));
   }
 
   /// Creates a caller without a token scope.

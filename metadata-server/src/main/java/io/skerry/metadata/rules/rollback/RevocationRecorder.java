@@ -23,7 +23,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,7 +170,7 @@ public final class RevocationRecorder {
               + ' '
               + list(after.groups().stream().flatMap(gid -> groupName(gid).stream())));
     }
-    if (!new HashSet<>(after.impersonatedUids()).containsAll(before.impersonatedUids())) {
+    if (!new LinkedHashSet<>(after.impersonatedUids()).containsAll(before.impersonatedUids())) {
       Stream<String> ranges = after.impersonatedUids().stream().map(RevocationRecorder::format);
       add("skerry user impersonate " + name + ' ' + list(ranges));
     }

@@ -243,7 +243,7 @@ final class HistoryStorageTest {
   }
 
   @Test
-  void assigningAQuotaCreatesNoHistory() {
+  void assigningAQuotaCreatesHistoryOnlyForItsDirectory() {
     Inode directory = fixture.mkdir(ALICE, "d", 0755);
     write("d/f");
     history.snapshot("s");
@@ -251,7 +251,9 @@ final class HistoryStorageTest {
     fixture.runOk(new SetDirectoryQuota(ADMIN, at("d"), new Namespace.Quota(1 << 20, 9)));
 
     assertEquals(directory.id().value(), fixture.stat("d/f").extras().quota());
-    assertEquals(List.of(), store.all(HistoryRow.class));
+    assertEquals(
+        List.of(directory.key()),
+        store.all(HistoryRow.class).stream().map(HistoryRow::original).toList());
   }
 
   @Test

@@ -46,7 +46,8 @@ public final class FakeCluster implements AutoCloseable {
                 TestAuthority.CLUSTER, List.of(metadata.address()), ca.identity(Role.USER, "alice"))
             .withCallTimeout(callTimeout)
             .withMemoryBytes(4 << 20);
-    skerry = Skerry.connect(config);
+    // The tests of workers need the plain connection that a worker has.
+    skerry = Skerry.connect(config.withoutFollowingMirrors());
   }
 
   /// The first calls of a JVM load TLS and gRPC, which can take longer than the tests' timeout.

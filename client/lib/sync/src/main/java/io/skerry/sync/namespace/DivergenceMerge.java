@@ -36,8 +36,8 @@ final class DivergenceMerge {
 
   private final DivergenceRescue rescue;
   private final TreeView old;
-  private final MergeBase oldBase;
-  private final MergeBase base;
+  private final MergeAncestor oldBase;
+  private final MergeAncestor base;
   private final TreeView primary;
   private final ClusterEndpoint target;
   private final TreeChanges mine;
@@ -52,7 +52,8 @@ final class DivergenceMerge {
 
   private final Parallel parallel = new Parallel(CONCURRENT_CHANGES);
 
-  DivergenceMerge(DivergenceRescue rescue, TreeChanges mine, MergeBase oldBase, MergeBase base) {
+  DivergenceMerge(
+      DivergenceRescue rescue, TreeChanges mine, MergeAncestor oldBase, MergeAncestor base) {
     this.rescue = rescue;
     this.old = rescue.old();
     this.target = rescue.target();

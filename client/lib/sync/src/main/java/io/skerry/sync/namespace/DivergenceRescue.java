@@ -107,13 +107,16 @@ public final class DivergenceRescue {
           rescue.tasks,
           () ->
               rescue.saveChanges(
-                  common, last, MergeBase.find(old, common), MergeBase.find(primary, common)));
+                  common,
+                  last,
+                  MergeAncestor.find(old, common),
+                  MergeAncestor.find(primary, common)));
       return rescue.result();
     }
   }
 
   private void saveChanges(
-      String common, String last, Optional<MergeBase> oldBase, Optional<MergeBase> base)
+      String common, String last, Optional<MergeAncestor> oldBase, Optional<MergeAncestor> base)
       throws IOException {
     widerRoot = admitsMore(primary.attributes(primary.stat("")), old.attributes(old.stat("")));
     if (oldBase.isEmpty()) {

@@ -15,14 +15,15 @@ import java.util.Optional;
 /// One side's copy of the last snapshot that both sides of a link had. Thread-safe.
 ///
 /// @param taken when this side took it, by its own clock
-record MergeBase(TreeView tree, TreeView live, Instant taken) {
+record MergeAncestor(TreeView tree, TreeView live, Instant taken) {
   /// Returns empty if the side has no such snapshot.
-  static Optional<MergeBase> find(MirrorSide side, String snapshot) throws SkerryException {
+  static Optional<MergeAncestor> find(MirrorSide side, String snapshot) throws SkerryException {
     return side.client().files().snapshots().list(side.namespace()).stream()
         .filter(it -> it.name().equals(snapshot))
         .map(SnapshotStatus::created)
         .findFirst()
-        .map(time -> new MergeBase(TreeView.live(side).at(snapshot), TreeView.live(side), time));
+        .map(
+            time -> new MergeAncestor(TreeView.live(side).at(snapshot), TreeView.live(side), time));
   }
 
   /// Returns whether a path of this side has had the content of another side's file since the
