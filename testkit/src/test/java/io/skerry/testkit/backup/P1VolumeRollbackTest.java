@@ -58,6 +58,7 @@ class P1VolumeRollbackTest {
       await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(now) > 0);
 
       cluster.killAll();
+      cluster.server("m1").configure("openFileLease", "3s"); // delays deletions after a start
       restore(cluster, snapshot);
       cluster.restart("s1");
       awaitProblem(admin, "storage/s1 has proof");
@@ -68,7 +69,7 @@ class P1VolumeRollbackTest {
 
       // The chunk of the lost file is an orphan now.
       Contents.write(admin.files(), "/demo/other", CONTENT);
-      await().atMost(TIMEOUT).during(Duration.ofSeconds(5)).until(() -> deleted(cluster) == 0);
+      await().atMost(TIMEOUT).during(Duration.ofSeconds(8)).until(() -> deleted(cluster) == 0);
       admin.cluster().revokeUser("bob");
       admin.cluster().rollbacks().acknowledge(/* force= */ false);
       await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0);
