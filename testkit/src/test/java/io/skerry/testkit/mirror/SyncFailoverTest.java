@@ -165,6 +165,10 @@ class SyncFailoverTest {
         List.of("theirs", "mine", "newer", "old kept", "old dir/moved"),
         List.copyOf(bob.contents().values()));
 
+    failBack(link, alice, bob, away);
+  }
+
+  private static void failBack(Path link, Device alice, Device bob, Device away) throws Exception {
     TwoSites.at(sites.a(), link).failback();
     assertTrue(TwoSites.at(sites.b(), link).failback().complete());
     sites.stopService(link);
@@ -177,6 +181,15 @@ class SyncFailoverTest {
     assertEquals("at a", read(sites.a(), "/team/shared/back"));
     assertEquals(alice.contents(), away.contents());
     assertEquals(expected, away.contents());
+  }
+
+  private static Site switchOverToNewSite() throws IOException {
+    Site rebuilt = sites.addEmptySite("a2");
+    sites.b().admin().cluster().mirrors().delete("work", sites.b().link("work").id());
+    Path onward =
+        sites.pair(sites.b(), rebuilt, "work", MirrorPairing.Mode.PUSH).directory().path();
+    TwoSites.at(sites.b(), onward).switchover();
+    return rebuilt;
   }
 
   @Test
@@ -218,11 +231,7 @@ class SyncFailoverTest {
       late.sync();
       assertEquals("in a lost directory", read(sites.b(), "/work/late/created"));
 
-      Site rebuilt = sites.addEmptySite("a2");
-      sites.b().admin().cluster().mirrors().delete("work", sites.b().link("work").id());
-      Path onward =
-          sites.pair(sites.b(), rebuilt, "work", MirrorPairing.Mode.PUSH).directory().path();
-      TwoSites.at(sites.b(), onward).switchover();
+      Site rebuilt = switchOverToNewSite();
       job.write("later", "new");
       eventually(() -> rebuilt.admin().files().exists("/work/job/later"));
       assertEquals(0, transferred(late.sync()));
