@@ -1,9 +1,9 @@
 package io.skerry.client;
 
 import io.skerry.client.auth.IdentityFiles;
+import io.skerry.client.auth.SiteLogins;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.NamespaceSite;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -81,7 +81,7 @@ public final class IdentityRenewer implements AutoCloseable {
       return false;
     }
     // A mirror partner accepts the device without a current certificate.
-    if (NamespaceSite.isHomeSilent(config)) {
+    if (config.locationFile().filter(SiteLogins::isHomeSilent).isPresent()) {
       return false;
     }
     IdentityFiles files = config.identityFiles().get();

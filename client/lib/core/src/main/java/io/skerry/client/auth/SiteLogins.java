@@ -25,6 +25,13 @@ public final class SiteLogins {
     Login login(Optional<PartnerSite> partner, Duration timeout) throws SkerryException;
   }
 
+  /// Returns whether a client last found its own cluster unreachable, and uses a partner instead.
+  ///
+  /// @param locationFile as in `ClientConfig.withLocationFile`; it need not exist
+  public static boolean isHomeSilent(Path locationFile) {
+    return new LocationFile(locationFile).read().homeSilent();
+  }
+
   /// Returns the first login that succeeds, beginning where the token was last used.
   ///
   /// @param cluster the ID of the token's cluster

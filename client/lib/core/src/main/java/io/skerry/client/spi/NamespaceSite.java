@@ -1,9 +1,7 @@
 package io.skerry.client.spi;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.location.LocationFile;
 import io.skerry.proto.types.Handover;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -42,11 +40,6 @@ public record NamespaceSite(
   /// @throws SkerryException UNAVAILABLE or TOKEN_REFUSED if that login fails
   public static NamespaceSite of(FileSystem files, String path) throws SkerryException {
     return files.extension(Source.class).of(path);
-  }
-
-  /// Returns whether a client last found its own cluster unreachable, and uses a partner instead.
-  public static boolean isHomeSilent(ClientConfig config) {
-    return config.locationFile().filter(it -> new LocationFile(it).read().homeSilent()).isPresent();
   }
 
   /// Returns whether the client knows of no later handover.
