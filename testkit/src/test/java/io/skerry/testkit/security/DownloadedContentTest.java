@@ -13,7 +13,6 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +165,7 @@ final class DownloadedContentTest {
 
     refused("get -r -f @/tree/. .", "reserved for Skerry's own files");
     assertEquals(before, Files.readString(config));
-    assertFalse(Files.exists(alice.home().resolve(".local"), LinkOption.NOFOLLOW_LINKS));
+    assertFalse(Files.isSymbolicLink(alice.home().resolve(".local")));
     assertEquals("data", Files.readString(alice.home().resolve(".config/editor")));
   }
 }
