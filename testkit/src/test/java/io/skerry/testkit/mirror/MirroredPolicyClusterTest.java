@@ -51,6 +51,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -334,14 +335,18 @@ class MirroredPolicyClusterTest {
     for (String namespace : List.of("from", "to")) {
       MirrorPairing.createNamespaceIfMissing(admin(paris), namespace);
     }
+    List<String> omitted = new CopyOnWriteArrayList<>();
+    SyncListener listener =
+        new SyncListener() {
+          @Override
+          public void omitted(String path, String reason) {
+            omitted.add(path);
+          }
+        };
     var source = new MirrorSide(withInvalidContent(Skerry.class, paris.admin()), "from");
     try (var replicator =
         SnapshotReplicator.open(
-            source,
-            new MirrorSide(paris.admin(), "to"),
-            directory.resolve("cache"),
-            0,
-            SyncListener.NONE)) {
+            source, new MirrorSide(paris.admin(), "to"), directory.resolve("cache"), 0, listener)) {
       for (String content : List.of("valid", "invalid", "valid again")) {
         write(files(paris), "/from/victim", content);
         write(files(paris), "/from/other", content + " too");
@@ -351,6 +356,7 @@ class MirroredPolicyClusterTest {
         assertEquals(!content.equals("invalid"), files(paris).exists("/to/victim"));
       }
     }
+    assertEquals(List.of("victim"), omitted);
   }
 
   /// Wraps a client so that files of seven bytes cannot be decrypted.

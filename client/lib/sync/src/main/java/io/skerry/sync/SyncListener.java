@@ -30,6 +30,9 @@ public interface SyncListener {
   /// Reports progress in entries and in bytes of file size. The totals can grow.
   default void progress(long entries, long totalEntries, long bytes, long totalBytes) {}
 
+  /// Reports a file that a mirror round left out, because no retry could copy it.
+  default void omitted(String path, String reason) {}
+
   /// Reports something that the user should know but that does not fail the pass.
   default void notice(String message) {}
 }

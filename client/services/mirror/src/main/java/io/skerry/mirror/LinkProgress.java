@@ -20,6 +20,7 @@ final class LinkProgress implements SyncListener {
   private final Stopwatch quiet = new Stopwatch();
   private final List<ChangeTracker> trackers;
   private final Consumer<String> log;
+  private final Consumer<String> omissions;
   private final Stopwatch uptime = new Stopwatch();
 
   /// What the previous service reported last. It applies until a round completes.
@@ -32,7 +33,9 @@ final class LinkProgress implements SyncListener {
 
   private long conflicts;
 
-  LinkProgress(List<ChangeTracker> trackers, Consumer<String> log) {
+  /// @param omissions receives `path: reason` for each file that a round left out
+  LinkProgress(List<ChangeTracker> trackers, Consumer<String> log, Consumer<String> omissions) {
+    this.omissions = omissions;
     this.trackers = trackers;
     this.log = log;
   }
@@ -90,6 +93,12 @@ final class LinkProgress implements SyncListener {
         "conflict: "
             + conflict.path()
             + conflict.copy().map(copy -> "; the other version is " + copy).orElse(""));
+  }
+
+  @Override
+  public void omitted(String path, String reason) {
+    log.accept(path + ": " + reason);
+    omissions.accept(path + ": " + reason);
   }
 
   @Override

@@ -65,7 +65,7 @@ final class LinkSession implements Closeable {
     Path directory = link.directory().path();
     trackers.add(new ChangeTracker(link.local(), directory.resolve("local.cursor"), this::wake));
     trackers.add(new ChangeTracker(link.remote(), directory.resolve("remote.cursor"), this::wake));
-    progress = new LinkProgress(trackers, link.log());
+    progress = new LinkProgress(trackers, link.log(), this::recordOmission);
     access = new AccessRelay(link);
     Stream.of(Side.values())
         .forEach(side -> link.on(side).translateWith(access.accounts().on(side)));
@@ -79,6 +79,10 @@ final class LinkSession implements Closeable {
     return cause instanceof IOException && cause.getMessage() != null
         ? cause.getMessage()
         : failure.toString();
+  }
+
+  private void recordOmission(String line) {
+    verifier.addDivergent(line);
   }
 
   private SideMonitor monitor(Side side) {

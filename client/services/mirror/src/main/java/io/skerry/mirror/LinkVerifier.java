@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares both sides by hash (P9), on request and periodically, while rounds continue. One thread
@@ -33,7 +34,7 @@ final class LinkVerifier {
   private final Path file;
   private volatile Verification last = new Verification(0, 0, 0, List.of());
   private volatile String failure = "";
-  private Instant due = Instant.EPOCH;
+  private volatile Instant due = Instant.EPOCH;
 
   // Guarded by this: the running comparison, and the request that it serves.
   private @Nullable Cancellation running;
@@ -58,6 +59,22 @@ final class LinkVerifier {
 
   Verification last() {
     return last;
+  }
+
+  /// Counts a file that a round left out as divergent, until the next verification.
+  ///
+  /// @param line `path: reason`
+  synchronized void addDivergent(String line) {
+    if (!last.paths().contains(line)) {
+      List<String> paths =
+          Stream.concat(last.paths().stream(), Stream.of(line)).limit(MAX_PATHS).toList();
+      last = new Verification(last.files(), last.bytes(), last.divergent() + 1, paths);
+      try {
+        PrivateFiles.write(file, due + "\n" + last.format());
+      } catch (IOException e) {
+        link.log().accept("cannot write " + file + ": " + e.getMessage());
+      }
+    }
   }
 
   /// Returns why the last periodic verification could not run; empty if it did.
@@ -136,7 +153,7 @@ final class LinkVerifier {
     }
   }
 
-  private void record(io.skerry.sync.Verification result) throws IOException {
+  private synchronized void record(io.skerry.sync.Verification result) throws IOException {
     List<Problem> differences = result.differences();
     boolean newlyDivergent = last.divergent() == 0 && !differences.isEmpty();
     last =
@@ -152,7 +169,7 @@ final class LinkVerifier {
     schedule(newlyDivergent ? RECHECK : INTERVAL);
   }
 
-  private void schedule(Duration delay) throws IOException {
+  private synchronized void schedule(Duration delay) throws IOException {
     due = Instant.now().plus(delay);
     PrivateFiles.write(file, due + "\n" + last.format());
   }

@@ -150,7 +150,7 @@ final class EntryCopier {
     }
     round
         .tracker()
-        .notice(name.path() + " is not mirrored, because it cannot be read: " + cause.getMessage());
+        .omitted(name.path(), "not mirrored, because it cannot be read: " + cause.getMessage());
   }
 
   private Optional<Ready> prepareOrCopyFile(Missing name, String path) throws IOException {

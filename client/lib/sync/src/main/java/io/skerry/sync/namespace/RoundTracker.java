@@ -61,8 +61,8 @@ final class RoundTracker {
     }
   }
 
-  void notice(String message) {
-    listener.notice(message);
+  void omitted(String path, String reason) {
+    listener.omitted(path, reason);
   }
 
   synchronized boolean hasProblems() {

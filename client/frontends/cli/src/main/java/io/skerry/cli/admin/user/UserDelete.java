@@ -46,6 +46,7 @@ public final class UserDelete extends AdminCommand {
         json
             ? Json.text(user)
             : "deleted user " + name + "; files keep uid " + Integer.toUnsignedLong(user.uid()));
+    UserRevoke.warnAtReplica(cluster, user, "delete", terminal());
     user.provider()
         .map(
             it ->

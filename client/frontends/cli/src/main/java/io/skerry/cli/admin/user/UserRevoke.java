@@ -1,6 +1,7 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
@@ -44,17 +45,23 @@ public final class UserRevoke extends AdminCommand {
                 "%s is from site %s; while that site is a primary, revoke the user there too"
                     .formatted(name, it))
         .ifPresent(terminal()::note);
-    // After a switchover, this cluster's own users work at the other site.
+    warnAtReplica(cluster, user, "revoke", terminal());
+    if (user.provider().isPresent()) {
+      terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
+    }
+  }
+
+  /// After a switchover, this cluster's own users work at the other site.
+  static void warnAtReplica(ClusterAdmin cluster, UserAccount user, String verb, Terminal terminal)
+      throws IOException {
     cluster.mirrors().list().stream()
         .filter(link -> user.homeSite().isEmpty() && !link.role().isWritable())
         .map(link -> link.peer().siteName())
         .distinct()
         .map(
             it ->
-                "warning: this cluster is a replica of site " + it + "; revoke the user there too")
-        .forEach(terminal()::error);
-    if (user.provider().isPresent()) {
-      terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
-    }
+                "warning: this cluster is a replica of site %s; %s the user there too"
+                    .formatted(it, verb))
+        .forEach(terminal::error);
   }
 }
