@@ -88,9 +88,14 @@ class SiteCommandsTest {
   private static void link(Administrator a, Administrator b) throws IOException {
     for (String name : List.of("one", "two", "unlinked")) {
       a.run(0, "namespace create " + name);
-      a.run(0, "namespace grant " + name + " everybody writer");
+      a.run(0, "namespace grant " + name + " user:alice writer");
     }
-    a.run(0, "user create carol");
+    for (String user : List.of("carol", "dave", "erin")) {
+      a.run(0, "user create " + user);
+    }
+    a.run(0, "namespace grant two user:carol reader");
+    a.run(0, "mkdir /one/shared");
+    a.run(0, "share add /one/shared user:dave --read");
     a.write("/one/file", "first");
     b.takeTokens(a, "one two");
     b.run(0, "namespace create two");
@@ -115,7 +120,7 @@ class SiteCommandsTest {
         "one: /one would become the primary",
         "backlog 0 files",
         "namespace(s) of a have no link",
-        "works here: carol",
+        "works here: carol, dave\n",
         "  alice: ");
     b.expect(1, "mirror failover --all", "--yes");
     b.expect(0, "mirror failover --all --yes", "2 of 2 link(s) done");
@@ -124,7 +129,8 @@ class SiteCommandsTest {
 
   private static void replace(TwoSites sites, Administrator b, Administrator c) throws IOException {
     b.takeTokens(c, "one");
-    b.expect(1, "mirror create one --token-file token DIR", "if a is lost for good, add --replace");
+    b.expect(
+        1, "mirror create one --token-file token DIR", "if a is permanently lost, add --replace");
     b.run(0, "mirror run --once DIR");
     b.expect(1, "mirror create one --replace --token-file token DIR", "still reaches a");
     sites.a().admin().cluster().mirrors().revoke(sites.a().link("one").principal());

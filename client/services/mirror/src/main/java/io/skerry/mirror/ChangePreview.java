@@ -56,8 +56,7 @@ public record ChangePreview(List<LinkPreview> links, Stranded stranded, List<Str
     if (wholeSite) {
       warnings.addAll(unlinked(admin, links.getFirst(), change));
     }
-    Stranded stranded =
-        change == Change.FAILOVER ? Stranded.of(admin.cluster(), links) : Stranded.NONE;
+    Stranded stranded = change == Change.FAILOVER ? Stranded.of(admin, links) : Stranded.NONE;
     return new ChangePreview(previews, stranded, warnings);
   }
 

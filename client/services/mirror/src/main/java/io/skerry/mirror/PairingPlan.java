@@ -71,7 +71,7 @@ record PairingPlan(
           && !link.id().equals(id)
           && !replaced.map(MirrorLink::id).equals(Optional.of(link.id()))) {
         throw new IOException(
-            ("mirror %s already exists; choose another --name or, if %s is lost for good,"
+            ("mirror %s already exists; choose another --name or, if %s is permanently lost,"
                     + " add --replace")
                 .formatted(name, link.peer().siteName()));
       }

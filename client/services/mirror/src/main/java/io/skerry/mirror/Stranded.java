@@ -1,5 +1,6 @@
 package io.skerry.mirror;
 
+import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.MirrorLink;
@@ -10,8 +11,10 @@ import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Who could not connect to this cluster after a failover. In a switchover, the former primary
@@ -27,7 +30,8 @@ public record Stranded(List<String> users, List<Device> devices) {
   /// @param note by default its host name
   public record Device(String user, String id, String note) {}
 
-  static Stranded of(ClusterAdmin cluster, List<MirrorLink> links) throws SkerryException {
+  static Stranded of(Skerry admin, List<MirrorLink> links) throws SkerryException {
+    ClusterAdmin cluster = admin.cluster();
     List<CredentialStatus> credentials = new ArrayList<>();
     for (CredentialKind kind : CredentialKind.values()) {
       // The visitor of a link is not its creator.
@@ -40,10 +44,6 @@ public record Stranded(List<String> users, List<Device> devices) {
             .filter(it -> it.mirroredNamespaces().isEmpty() || !carrying(links, it).isEmpty())
             .map(CredentialStatus::user)
             .collect(Collectors.toSet());
-    List<NamespaceStatus> namespaces =
-        cluster.namespaces().stream()
-            .filter(it -> links.stream().anyMatch(link -> link.namespace().equals(it.name())))
-            .toList();
     List<UserAccount> users = cluster.users();
     // The first administrator uses each site's own credentials.
     Set<String> administrators =
@@ -55,7 +55,7 @@ public record Stranded(List<String> users, List<Device> devices) {
         users.stream()
             .filter(it -> it.homeSite().isPresent() && it.revokedAt().isEmpty())
             .filter(it -> !connected.contains(it.name()))
-            .filter(it -> namespaces.stream().anyMatch(ns -> ns.roleOf(it) != NamespaceRole.NONE))
+            .filter(hasAccess(admin, links))
             .map(UserAccount::name)
             .toList(),
         credentials.stream()
@@ -63,6 +63,25 @@ public record Stranded(List<String> users, List<Device> devices) {
             .filter(it -> !administrators.contains(it.user()))
             .map(it -> new Device(it.user(), it.id(), it.note()))
             .toList());
+  }
+
+  private static Predicate<UserAccount> hasAccess(Skerry admin, List<MirrorLink> links)
+      throws SkerryException {
+    List<NamespaceStatus> namespaces =
+        admin.cluster().namespaces().stream()
+            .filter(it -> links.stream().anyMatch(link -> link.namespace().equals(it.name())))
+            .toList();
+    Set<String> grantees = new HashSet<>();
+    for (NamespaceStatus namespace : namespaces) {
+      admin.files().shares().list("/" + namespace.name()).stream()
+          .filter(it -> it.role() != NamespaceRole.NONE)
+          .forEach(it -> grantees.add(it.grantee()));
+    }
+    return user ->
+        namespaces.stream().anyMatch(it -> it.roleOf(user) != NamespaceRole.NONE)
+            || grantees.contains("user:" + user.name())
+            || grantees.contains("group:" + user.group())
+            || user.groups().stream().anyMatch(it -> grantees.contains("group:" + it));
   }
 
   private static List<MirrorLink> carrying(List<MirrorLink> links, CredentialStatus credential) {

@@ -105,7 +105,7 @@ final class MirrorCreate extends Subcommand {
 
   @Option(
       names = "--replace",
-      description = "Delete each namespace's link to a partner that is lost for good.")
+      description = "Delete each namespace's link to a partner that is permanently lost.")
   private boolean replace;
 
   @Parameters(

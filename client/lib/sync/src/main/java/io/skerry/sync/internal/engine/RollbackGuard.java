@@ -32,7 +32,7 @@ final class RollbackGuard {
     this.state = state;
   }
 
-  /// Drops the position of a side whose history has started anew.
+  /// Drops the position of a side whose history has restarted.
   static void forget(SyncState state, Side side) throws IOException {
     state.removeProperty(GROUP, side.name());
   }
