@@ -117,7 +117,8 @@ final class AdoptionCalls {
       if (clusters.contains(link.config().peer().clusterId())) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
-            "site %s is still a partner; if it is permanently lost, first run: skerry mirror delete %s"
+            ("site %s is still a partner; if it is permanently lost, first run: skerry"
+                    + " mirror delete %s")
                 .formatted(site, link.name()));
       }
       if (link.config().isReceiving()
