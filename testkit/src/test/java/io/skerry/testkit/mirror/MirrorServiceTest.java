@@ -22,6 +22,7 @@ import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -177,13 +178,16 @@ class MirrorServiceTest extends TwoNamespaces {
     pair(Mode.PUSH);
     runOnce();
     MirrorRecoveryPoint lost = rollBackSource();
+    admin.cluster().grantRole(first.namespace(), "user:bob", NamespaceRole.OWNER);
     assertRefused("failover --force", this::runOnce);
+    assertFalse(admin.cluster().namespace(second.namespace()).roles().containsKey("user:bob"));
     assertTrue(report(second).error().contains("rolled back"));
     assertEquals(List.of("file", "newer"), names(b));
 
     at(first).failover(true);
     runOnce();
     assertEquals(List.of("file"), names(b));
+    assertTrue(admin.cluster().namespace(second.namespace()).roles().containsKey("user:bob"));
     assertTrue(files.exists(b + ".snapshots/before-resync-" + lost.snapshot() + "/newer"));
   }
 

@@ -98,6 +98,7 @@ class SiteCommandsTest {
     a.run(0, "share add /one/shared user:dave --read");
     a.write("/one/file", "first");
     b.takeTokens(a, "one two");
+    b.expect(1, "mirror create one --pull --token-file token --site-name a DIR", "both sites are");
     b.run(0, "namespace create two");
     b.write("/two/occupied", "");
     b.expect(
@@ -109,6 +110,7 @@ class SiteCommandsTest {
     b.run(0, "rm /two/occupied");
     b.run(0, "mirror create --all --pull --token-file token DIR");
     b.run(0, "mirror run --once DIR");
+    a.expect(0, "namespace create later", "not mirrored to b");
   }
 
   private static void failOver(Administrator a, Administrator b) {

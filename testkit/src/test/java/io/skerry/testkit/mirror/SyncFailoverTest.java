@@ -124,7 +124,7 @@ class SyncFailoverTest {
     Device alice = share(join("alice", "alice", "/team/shared"));
     Device bob = join("bob", "bob", "/team/shared");
     Device away = join("away", "bob", "/team/shared");
-    for (String name : List.of("kept", "edited", "deleted", "dir/moved", "contested")) {
+    for (String name : List.of("kept", "edited", "deleted", "dir/moved", "contested", "withheld")) {
       alice.write(name, "old " + name);
     }
     alice.sync();
@@ -138,7 +138,7 @@ class SyncFailoverTest {
     alice.sync();
     bob.sync();
     away.sync();
-    alice.cli().succeed("chmod", "600", "/team/shared/secret");
+    alice.cli().succeed("chmod", "600", "/team/shared/secret", "/team/shared/withheld");
     alice.sync();
 
     TwoSites.at(sites.b(), link).failover(false);
@@ -154,8 +154,10 @@ class SyncFailoverTest {
     assertEquals(1, report.at("/downloaded/files").asInt(), report::toString);
     assertEquals("lost", read(sites.b(), "/team/shared/edited"));
     assertFalse(sites.b().admin().files().exists("/team/shared/deleted"));
-    assertEquals(0, sites.b().admin().files().stat("/team/shared/secret").mode() & 077);
-    Files.delete(alice.file("secret"));
+    for (String name : List.of("secret", "withheld")) {
+      assertEquals(0, sites.b().admin().files().stat("/team/shared/" + name).mode() & 077);
+      Files.delete(alice.file(name));
+    }
     Files.delete(alice.file("created"));
     alice.write("edited", "newer");
     alice.sync();

@@ -143,6 +143,15 @@ final class AccessRelay {
     }
   }
 
+  /// A source that was rolled back has older access than its replica, and cannot name the shared
+  /// directories. The replica keeps what it has until an administrator decides.
+  private boolean isRolledBack(Side source, String recoveryPoint) throws SkerryException {
+    return !recoveryPoint.isEmpty()
+        && !link.on(source).hasSnapshot(recoveryPoint)
+        && !MirrorPlanner.mayOverwrite(
+            link.on(source).refresh(), link.on(source.other()).refresh());
+  }
+
   private void sendOnce(Side source, Set<String> merge, boolean renumber) throws SkerryException {
     MirrorLink from = link.on(source).row();
     MirrorLink to = link.on(source.other()).row();
@@ -163,6 +172,9 @@ final class AccessRelay {
       return;
     }
     applied.remove(source);
+    if (isRolledBack(source, snapshot)) {
+      return;
+    }
     MirroredAccess.Imported result =
         link.on(source.other()).access().apply(to.namespace(), to.id(), document, merge);
     accounts.invalidate();

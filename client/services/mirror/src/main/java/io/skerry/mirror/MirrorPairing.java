@@ -264,6 +264,11 @@ public final class MirrorPairing {
   private boolean connect(Optional<LinkDirectory> previous) throws IOException {
     try (PairingIdentity local = joinLocal();
         PairingIdentity remote = PairingIdentity.join(plan.token(), remoteKey())) {
+      if (local.site().equals(remote.site())
+          && !local.joined().cluster().equals(remote.joined().cluster())) {
+        throw new IOException(
+            "both sites are named " + local.site() + "; choose another with --site-name");
+      }
       boolean existed = link(local, remote);
       if (previous.isEmpty() && LinkDirectory.exists(directory)) {
         LinkDirectory.read(directory).deleteState();

@@ -84,10 +84,22 @@ public final class SiteOperations {
       List<String> names = selected.stream().map(it -> it.peer().siteName()).distinct().toList();
       throw new IOException(
           names.size() == 1
-              ? "several clusters are named " + names.getFirst() + "; name each link instead"
+              ? describeNamesakes(selected)
               : "the links lead to several sites; add --partner " + String.join(" or ", names));
     }
     return selected;
+  }
+
+  /// The usual cause is a lost site, some of whose links have not been replaced yet.
+  private static String describeNamesakes(List<MirrorLink> links) {
+    List<String> promoted =
+        links.stream().filter(MirrorLink::promoted).map(MirrorLink::namespace).toList();
+    String site = links.getFirst().peer().siteName();
+    return promoted.isEmpty() || promoted.size() == links.size()
+        ? "several clusters are named " + site + "; name each link instead"
+        : ("some links still lead to the former %s; run skerry mirror token %s at the new one, and"
+                + " skerry mirror create --all --replace here")
+            .formatted(site, String.join(" ", promoted));
   }
 
   /// Changes links in parallel, and returns an outcome for each, in order.

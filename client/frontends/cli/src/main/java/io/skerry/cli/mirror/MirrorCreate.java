@@ -171,9 +171,21 @@ final class MirrorCreate extends Subcommand {
   }
 
   private void pair(Skerry admin, List<MirrorPairing.Request> requests) throws IOException {
-    siteName.apply(admin.cluster(), terminal());
-    List<String> own = admin.cluster().namespaces().stream().map(NamespaceStatus::name).toList();
+    String earlierName = siteName.apply(admin.cluster(), terminal());
     List<MirrorPairing.Result> results = new ArrayList<>();
+    try {
+      pair(admin, requests, results);
+    } finally {
+      if (results.isEmpty()) {
+        siteName.undo(admin.cluster(), earlierName);
+      }
+    }
+  }
+
+  private void pair(
+      Skerry admin, List<MirrorPairing.Request> requests, List<MirrorPairing.Result> results)
+      throws IOException {
+    List<String> own = admin.cluster().namespaces().stream().map(NamespaceStatus::name).toList();
     boolean failed = false;
     for (MirrorPairing.Request request : requests) {
       try {
@@ -193,21 +205,28 @@ final class MirrorCreate extends Subcommand {
       }
     }
     print(results);
-    List<String> missing =
-        own.stream()
-            .filter(it -> requests.stream().noneMatch(request -> request.namespace().equals(it)))
-            .toList();
-    if (all && !pull && !missing.isEmpty()) {
-      terminal()
-          .note(
-              "some namespaces have no token; to link them too, run at the other cluster:"
-                  + " skerry mirror token "
-                  + String.join(" ", missing));
+    if (all && !pull && !results.isEmpty()) {
+      noteUnlinked(admin, own, results.getFirst().link().peer().clusterId());
     }
     if (failed || results.isEmpty()) {
       throw CommandException.of(
-          "linked %d of %d namespace(s); the same tokens work again on this machine"
+          "linked %d of %d namespace(s); unless a token was refused, repeat the command here"
               .formatted(results.size(), requests.size()));
+    }
+  }
+
+  private void noteUnlinked(Skerry admin, List<String> namespaces, String partner)
+      throws IOException {
+    List<String> missing = new ArrayList<>(namespaces);
+    admin.cluster().mirrors().list().stream()
+        .filter(it -> it.peer().clusterId().equals(partner))
+        .forEach(it -> missing.remove(it.namespace()));
+    if (!missing.isEmpty()) {
+      terminal()
+          .note(
+              "some namespaces have no link; to add them, run at the other cluster:"
+                  + " skerry mirror token "
+                  + String.join(" ", missing));
     }
   }
 

@@ -72,10 +72,14 @@ final class MirrorFailover extends RoleSubcommand {
         .forEach(it -> terminal().note(it.description()));
     terminal()
         .note(
-            ("when %s is back, run at both sites: skerry mirror failback %s; if it is lost,"
-                    + " link a new"
-                    + " cluster with skerry mirror create --replace")
+            "when %s is back, run at both sites: skerry mirror failback %s"
                 .formatted(other, selection()));
+    terminal()
+        .note(
+            ("if it is lost, run at a new cluster: skerry mirror token %s --site-name %s; and here:"
+                    + " skerry mirror create --all --replace")
+                .formatted(
+                    String.join(" ", links.stream().map(MirrorLink::namespace).toList()), other));
     return exitCode;
   }
 }

@@ -55,7 +55,7 @@ final class MirrorTokenCommand extends Subcommand {
     return AdminRunner.run(
         context(),
         cluster -> {
-          siteName.apply(cluster, terminal());
+          var _ = siteName.apply(cluster, terminal());
           if (all) {
             cluster.namespaces().forEach(it -> names.add(it.name()));
           }

@@ -8,6 +8,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.json.Json;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.PartnerSite;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -111,6 +112,15 @@ public final class NamespaceCreate extends Subcommand {
                   + (single ? ", with one replica because the cluster has one storage node" : "");
           String text = json ? Json.text(created) : message + accessHint(created);
           text.lines().forEach(this::printLine);
+          cluster.partners().locateNamespaces().namespaces().stream()
+              .flatMap(it -> it.partners().stream())
+              .map(PartnerSite::name)
+              .distinct()
+              .map(
+                  it ->
+                      "/%s is not mirrored to %s until you link it; see: skerry mirror token --help"
+                          .formatted(created.name(), it))
+              .forEach(terminal()::note);
         });
   }
 

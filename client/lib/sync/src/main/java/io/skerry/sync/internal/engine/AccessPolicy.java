@@ -37,7 +37,7 @@ final class AccessPolicy {
   private final ContentHasher reader;
   private final Restrictions restrictions;
   private final Set<String> withheld = ConcurrentHashMap.newKeySet();
-  private final Set<String> restored = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> restored = new ConcurrentHashMap<>();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
   private final Map<Location, Integer> hidden = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ final class AccessPolicy {
           recreatedMode(step, withinSource(step, wanted.mode())) & ~hidden(step));
     }
     if (step.target() == Side.REMOTE
-        && restored.contains(step.path())
+        && restored.containsKey(step.path())
         && defaults(TreePath.parent(step.path())).isEmpty()) {
       return wanted.withMode(recreatedMode(step, wanted.mode() | Attributes.ACL));
     }
@@ -186,7 +186,14 @@ final class AccessPolicy {
 
   /// Notes that an entry that had an ACL loses its base in order to be uploaded again.
   void restoresWithoutAcl(String path) {
-    restored.add(path);
+    restored.putIfAbsent(path, Modes.SHARED);
+  }
+
+  /// Like [#restoresWithoutAcl(String)], for a change that a failover has lost.
+  ///
+  /// @param mode what the entry had in the cluster
+  void restoresWithoutAcl(String path, int mode) {
+    restored.put(path, mode);
   }
 
   private int updatedMode(Step step, int wanted) throws IOException {
@@ -195,6 +202,11 @@ final class AccessPolicy {
       return own;
     }
     if (step.target() == Side.REMOTE && isShared(step.item())) {
+      // A local mode never changes a shared entry, but a failover must not lift a restriction.
+      int withheld = own & (restored.getOrDefault(step.path(), own) | ~Modes.SHARED);
+      if (withheld != own) {
+        return withheld;
+      }
       if (Modes.restricts(own, wanted)) {
         warnIfPrivate(step.item());
       }
@@ -211,7 +223,7 @@ final class AccessPolicy {
     int usual =
         source.isDirectory() || Modes.isExecutable(source.attributes().mode()) ? 0777 : 0666;
     if (step.target() == Side.REMOTE && !inherited.isEmpty()) {
-      if (!restored.contains(step.path())) {
+      if (!restored.containsKey(step.path())) {
         warnIfPrivate(step.item());
       }
       // The ACL may be removed before the entry is created, so request no more than it grants.

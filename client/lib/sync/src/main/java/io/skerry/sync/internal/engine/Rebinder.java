@@ -63,7 +63,7 @@ final class Rebinder {
     lost = pair.state().lostChanges();
     for (LostChange change : lost.values()) {
       if (change.held().remote().attributes().hasAcl()) {
-        access.restoresWithoutAcl(change.path());
+        access.restoresWithoutAcl(change.path(), change.held().remote().attributes().mode());
       }
     }
   }
@@ -143,12 +143,23 @@ final class Rebinder {
       return item;
     }
     try {
+      if (change != null && isExposed(item.path(), change.held().remote(), remote)) {
+        tracker.notice(item.path() + ": the failover lost its restricted ACL; set it again");
+      }
       Entry found = withDigest(item, change == null ? List.of(item.base()) : change.versions());
       Entries base = change == null ? bind(item.base(), found) : base(change, item.base(), found);
       return new Item(item.path(), base, item.current().with(Side.REMOTE, found));
     } catch (IOException e) {
       return item.with(Side.REMOTE, tracker.unreadable(item.path(), e));
     }
+  }
+
+  /// A mode is applied again, but a folder does not synchronize ACLs.
+  private boolean isExposed(String path, Entry held, Entry found) throws IOException {
+    return held.isPresent()
+        && found.isPresent()
+        && hasMode(held, found)
+        && restrictions.isLost(path);
   }
 
   /// Hashes the remote file unless its size and time tell which of the versions it is, if any.
