@@ -19,6 +19,22 @@ import org.junit.jupiter.api.Test;
 
 class TreeComparisonTest extends TwoNamespaces {
   @Test
+  void comparesFilesWhosePathsExceedTheLimit() throws IOException {
+    String levels = ("d".repeat(250) + '/').repeat(10);
+    for (MirrorSide side : List.of(first, second)) {
+      String root = "/" + side.namespace();
+      files.createDirectories(root + "/outer/" + levels, 0755);
+      files.createDirectories(root + "/inner/" + levels, 0755);
+      put(root + "/inner/" + levels + "file", side.namespace(), "alice", 0600);
+      files.rename(root + "/inner", root + "/outer/" + levels + "inner", false);
+    }
+
+    List<Problem> found =
+        TreeComparison.compare(first, second, Optional.empty(), 0, SyncListener.NONE).differences();
+    assertEquals(List.of("differs in content"), found.stream().map(Problem::message).toList());
+  }
+
+  @Test
   void findsEveryKindOfDifferenceBetweenSnapshots() throws IOException {
     for (String root : List.of(a, b)) {
       boolean odd = root.equals(b);

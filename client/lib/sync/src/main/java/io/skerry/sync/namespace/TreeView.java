@@ -6,6 +6,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
@@ -54,8 +55,10 @@ record TreeView(FileSystem files, String namespace, String root, AccountTranslat
     return absolute.substring(Math.min(absolute.length(), namespace.length() + 1));
   }
 
-  String pinned(FileStatus status) throws SkerryException {
-    return confine(PinnedPath.of(status));
+  /// Addresses an entry by its inode, because its path may be longer than a request can be.
+  private String pinned(FileStatus status) throws SkerryException {
+    String start = InodePath.of(namespace, status.inode());
+    return PinnedPath.beneath(start + '/', start, status.inode());
   }
 
   private String confine(String absolute) throws SkerryException {
