@@ -31,7 +31,6 @@ import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
@@ -420,7 +419,7 @@ public final class RootGroupSnapshot {
         .orElseGet(() -> Set.of(cluster.orElseThrow().cluster()));
   }
 
-  /// Returns a caller with the homes of a user, as [Roles#audience] names them.
+  /// Returns a caller with the homes of a user, as `Roles.audience` names them.
   public Caller withHomes(Caller caller, int uid) {
     return linkedAccount(false, uid)
         .map(it -> caller.withHomes(it.keys(), cluster.orElseThrow().cluster()))

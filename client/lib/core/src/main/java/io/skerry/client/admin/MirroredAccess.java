@@ -2,7 +2,6 @@ package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.AccountId;
-import io.skerry.proto.types.AccountIdMap;
 import java.util.List;
 import java.util.Set;
 
@@ -46,7 +45,7 @@ public interface MirroredAccess {
   Imported apply(String namespace, String id, Document document, Set<String> merge)
       throws SkerryException;
 
-  /// Lists the uids and gids that are taken in this cluster, for [AccountIdMap].
+  /// Lists the uids and gids that are taken in this cluster, for `AccountIdMap`.
   List<AccountId> accountIds(String namespace, String id) throws SkerryException;
 
   /// Makes this cluster the home of the accounts that came from a lost site. They and their

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
-import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.state.LostChange;
 import io.skerry.sync.internal.state.LostChange.Ancestor;
@@ -32,7 +31,7 @@ public final class ReplayLog {
   private final Annotations annotations;
   private final Map<String, Page> cache = new ConcurrentHashMap<>();
 
-  /// See [Relocatable#annotation].
+  /// See `Relocatable.annotation`.
   public interface Annotations {
     byte[] read(String directory) throws IOException;
   }
