@@ -364,7 +364,7 @@ def fail_over(writer, at_b):
 
 def fail_back(writer, at_a, last):
     base = set(writer.files.values())
-    stranded = set(last.values()) - base
+    unreplicated = set(last.values()) - base
     with writer.running():
         a.server.start("is ready")
         service.start()
@@ -375,9 +375,9 @@ def fail_back(writer, at_a, last):
     found = set(contents(at_a / writer.directory).values())
     from_a, from_b = set(last.values()), set(writer.files.values())
     require(from_b - (base - from_a) <= found, "failback lost contents of b that a had not replaced")
-    require(stranded <= found, f"failback lost {[name for name in last if last[name] in stranded - found]}")
+    require(unreplicated <= found, f"failback lost {[name for name in last if last[name] in unreplicated - found]}")
     require(found <= from_a | from_b, "failback produced contents that neither site had")
-    print(f"failback: all changes at b and the {len(stranded)} contents that only a had are present")
+    print(f"failback: all changes at b and the {len(unreplicated)} contents that only a had are present")
 
 
 def one_way():
@@ -525,8 +525,8 @@ def lose_site(alice, mount):
         alice.skerry("sync", folder, "/notes/folder")
         alice.skerry("put", "-", "/notes/isolated", input="only at a")
         a.server.kill()
-    stranded = b.mirror("failover", "--all", "--dry-run")["stranded"]
-    require("alice" not in json.dumps(stranded), f"the dry run says that alice cannot connect: {stranded}")
+    disconnected = b.mirror("failover", "--all", "--dry-run")["disconnected"]
+    require("alice" not in json.dumps(disconnected), f"the dry run says that alice cannot connect: {disconnected}")
     b.mirror("failover", "--all", "--yes")
     promoted = time.monotonic()
 

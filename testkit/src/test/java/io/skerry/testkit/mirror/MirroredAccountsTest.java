@@ -84,7 +84,7 @@ class MirroredAccountsTest {
   /// Runs first, because a late merge needs b to have only replicas.
   @Test
   @Order(1)
-  void noOwnerOrAclEntryStopsTheRecoveryPointOrPassesToAStranger() throws IOException {
+  void noOwnerOrAclEntryStopsTheRecoveryPointOrPassesToAnotherUser() throws IOException {
     first.cluster().createUser("trudy", 5001, List.of());
     second.cluster().createUser("trudy", 5001, List.of());
     second.cluster().createUser("oncall", 5002, List.of());

@@ -18,7 +18,8 @@ import java.util.Optional;
 /// cluster knows. Computing it needs neither the other cluster nor the service.
 ///
 /// @param warnings those that concern the whole site
-public record ChangePreview(List<LinkPreview> links, Stranded stranded, List<String> warnings) {
+public record ChangePreview(
+    List<LinkPreview> links, DisconnectedClients disconnected, List<String> warnings) {
   /// The effect on one link.
   ///
   /// @param refusal why the change would fail
@@ -56,8 +57,9 @@ public record ChangePreview(List<LinkPreview> links, Stranded stranded, List<Str
     if (wholeSite) {
       warnings.addAll(unlinked(admin, links.getFirst(), change));
     }
-    Stranded stranded = change == Change.FAILOVER ? Stranded.of(admin, links) : Stranded.NONE;
-    return new ChangePreview(previews, stranded, warnings);
+    DisconnectedClients disconnected =
+        change == Change.FAILOVER ? DisconnectedClients.of(admin, links) : DisconnectedClients.NONE;
+    return new ChangePreview(previews, disconnected, warnings);
   }
 
   /// Returns whether the change would fail for some link.

@@ -144,7 +144,7 @@ final class LinkAccounts {
   }
 
   /// An account that is newer than the translation must be imported first: the other side may have
-  /// given its ID to somebody else.
+  /// given its ID to another account.
   private int resolve(Name name, OptionalInt id) throws SkerryException {
     Accounts accounts = current();
     OptionalInt number = PosixId.parse(name.name());

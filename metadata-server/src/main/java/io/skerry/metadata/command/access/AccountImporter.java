@@ -160,7 +160,7 @@ final class AccountImporter {
     int own = account.history().life();
     int other = sent.history().life();
     boolean home = account.hasHome(index.cluster());
-    // After a restore from a backup, a cluster can give an ID to somebody else without counting.
+    // After a restore from a backup, a cluster can give an ID to another account without counting.
     boolean replaced =
         !home
             && other >= own

@@ -133,7 +133,7 @@ public final class AccountIndex {
   }
 
   /// Returns the local user for a partner's existing one, if the partner's links may change it and
-  /// its uid has not been given to somebody else.
+  /// its uid has not been given to another account.
   public Optional<User> userSharedWith(String partner, CarriedAccount sent) {
     return find(sent.keys())
         .filter(it -> sent.history().exists() && !it.isGroup() && it.partners().contains(partner))

@@ -96,7 +96,8 @@ public final class CredentialImportPlanner {
     return claim.standing() != ProviderAccount.Standing.ADMITTED;
   }
 
-  /// The primary of a one-way link speaks for the whole namespace; a peer only for what it sent.
+  /// The primary of a one-way link is authoritative for the namespace; a peer only for what it
+  /// sent.
   private boolean isSource(Map<Integer, String> sources) {
     String source = sources.get(link.namespace().id());
     return source != null && (!link.twoWay() || source.equals(link.partner()));

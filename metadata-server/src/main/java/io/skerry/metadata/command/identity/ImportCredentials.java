@@ -150,7 +150,7 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
     state.put(new ImportedProviderAccount(next.user(), next.person(), next.standing(), sources));
   }
 
-  /// Returns a local lease that would run out although the partner vouches for the user.
+  /// Returns a local lease that would expire although the partner confirms the user.
   static Optional<ProviderAccount> unrenewedLease(StateReader state, ImportedProviderAccount row) {
     return state
         .get(ProviderAccount.key(row.person()))

@@ -187,7 +187,7 @@ class P5CredentialImportTest {
     assertEquals(List.of(), plan(new Link(data, "c", true), offer(laptop)));
 
     apply(new Link(data, "c", false), offer());
-    assertEquals(Set.of(), namespaces(laptop), "a new primary speaks for the whole namespace");
+    assertEquals(Set.of(), namespaces(laptop), "a new primary is authoritative for the namespace");
   }
 
   @Test

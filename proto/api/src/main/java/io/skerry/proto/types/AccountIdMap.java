@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 /// exactly one counterpart, so no ID can fail and no two become one. Immutable and thread-safe.
 ///
 /// An account that both clusters know is translated to its ID at the target. Any other ID is kept
-/// unless the target has given it to somebody else. ID 0 is always kept.
+/// unless the target has given it to another account. ID 0 is always kept.
 public final class AccountIdMap {
   /// For two namespaces of one cluster.
   public static final AccountIdMap IDENTITY = new AccountIdMap(new Pairs(), new Pairs());

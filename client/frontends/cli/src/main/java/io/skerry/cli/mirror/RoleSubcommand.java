@@ -9,12 +9,12 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.mirror.ChangePreview;
+import io.skerry.mirror.DisconnectedClients;
 import io.skerry.mirror.MirrorHost;
 import io.skerry.mirror.SiteOperations;
 import io.skerry.mirror.SiteOperations.Change;
 import io.skerry.mirror.SiteOperations.Outcome;
 import io.skerry.mirror.SiteOperations.State;
-import io.skerry.mirror.Stranded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,14 +115,14 @@ abstract class RoleSubcommand extends Subcommand {
 
   static List<String> siteWarnings(ChangePreview preview) {
     List<String> lines = new ArrayList<>(preview.warnings());
-    Stranded stranded = preview.stranded();
-    if (!stranded.users().isEmpty()) {
+    DisconnectedClients disconnected = preview.disconnected();
+    if (!disconnected.users().isEmpty()) {
       lines.add(
-          "users without a credential that works here: " + String.join(", ", stranded.users()));
+          "users without a credential that works here: " + String.join(", ", disconnected.users()));
     }
-    if (!stranded.devices().isEmpty()) {
+    if (!disconnected.devices().isEmpty()) {
       lines.add("devices that have not learned of this site, and would have to join it:");
-      stranded
+      disconnected
           .devices()
           .forEach(it -> lines.add("  %s: %s (%s)".formatted(it.user(), it.note(), it.id())));
     }

@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 ///
 /// @param users imported users without a credential for any of the namespaces
 /// @param devices imported devices that have not contacted the primary since the links were created
-public record Stranded(List<String> users, List<Device> devices) {
-  static final Stranded NONE = new Stranded(List.of(), List.of());
+public record DisconnectedClients(List<String> users, List<Device> devices) {
+  static final DisconnectedClients NONE = new DisconnectedClients(List.of(), List.of());
 
   /// A device that does not know this site.
   ///
   /// @param note by default its host name
   public record Device(String user, String id, String note) {}
 
-  static Stranded of(Skerry admin, List<MirrorLink> links) throws SkerryException {
+  static DisconnectedClients of(Skerry admin, List<MirrorLink> links) throws SkerryException {
     ClusterAdmin cluster = admin.cluster();
     List<CredentialStatus> credentials = new ArrayList<>();
     for (CredentialKind kind : CredentialKind.values()) {
@@ -51,7 +51,7 @@ public record Stranded(List<String> users, List<Device> devices) {
             .filter(it -> it.uid() == 0)
             .map(UserAccount::name)
             .collect(Collectors.toSet());
-    return new Stranded(
+    return new DisconnectedClients(
         users.stream()
             .filter(it -> it.homeSite().isPresent() && it.revokedAt().isEmpty())
             .filter(it -> !connected.contains(it.name()))
