@@ -22,6 +22,7 @@ import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.transport.JoinCall;
+import io.skerry.client.internal.transport.PartnerCall;
 import io.skerry.client.spi.Scopes;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.health.NoticeCode;
@@ -104,10 +105,8 @@ class P5PartnerCredentialTest {
     assertFails(ErrorCode.TOKEN_REFUSED, () -> login(laptop, sites.a()));
     var thief = new MutualTls(JoinKey.create().pair().getPrivate(), laptop.chain(), laptop.trust());
     assertFails(ErrorCode.TOKEN_REFUSED, () -> login(thief, sites.b()));
-    PartnerSite partner = site(sites.b());
-    String ca = JoinToken.fingerprint(TrustBundle.parse(partner.caPem()).newest());
-    var address = new JoinToken(partner.cluster(), ca, partner.joinServers(), "");
-    var otherKey = new JoinCall(address, id(laptop), JoinKey.create().pair(), TIMEOUT.toMillis());
+    JoinToken address = PartnerCall.address(site(sites.b()), id(laptop));
+    var otherKey = JoinCall.forDevice(address, JoinKey.create().pair(), TIMEOUT.toMillis());
     assertFails(ErrorCode.TOKEN_REFUSED, otherKey::execute);
   }
 

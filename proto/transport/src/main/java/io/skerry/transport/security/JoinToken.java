@@ -23,6 +23,11 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
     servers = List.copyOf(servers);
   }
 
+  /// Returns a token for the same cluster.
+  public JoinToken withSecret(String value) {
+    return new JoinToken(cluster, caFingerprint, servers, value);
+  }
+
   public String text() {
     String plain = String.join("\n", cluster, caFingerprint, String.join(",", servers), secret);
     return PREFIX

@@ -40,7 +40,9 @@ public final class JoinClient {
     try {
       JoinToken token = JoinToken.parse(tokenText);
       return identity(
-          token, key.pair(), new JoinCall(token, key.pair(), hosts, timeout.toMillis()).execute());
+          token,
+          key.pair(),
+          JoinCall.forJoin(token, key.pair(), hosts, timeout.toMillis()).execute());
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()), e);
     }

@@ -1,7 +1,6 @@
 package io.skerry.client.internal.transport;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.skerry.client.error.SkerryException;
@@ -10,21 +9,18 @@ import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
-import io.skerry.transport.security.ServerNames;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Requests a join token with an enrollment secret. The CA is not known yet, so TLS accepts any
 /// server and an HMAC authenticates the response. An impostor learns nothing that it can use: the
 /// secret is not sent, and the token works only with the caller's private key.
 public final class EnrollCall {
-  private static final long ATTEMPT_SECONDS = 10;
+  private static final long ATTEMPT_MILLIS = 10_000;
 
   private final EnrollmentSecret secret;
   private final EnrollRequest request;
@@ -60,17 +56,7 @@ public final class EnrollCall {
   }
 
   private EnrollReply send(String server) {
-    ManagedChannel channel =
-        ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA))
-            .sslContext(
-                JoinCall.tlsContext(InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]))
-            .build();
-    try {
-      return JoinServiceGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(ATTEMPT_SECONDS, TimeUnit.SECONDS)
-          .enroll(request);
-    } finally {
-      channel.shutdownNow();
-    }
+    var trust = InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0];
+    return JoinCall.send(server, trust, JoinServiceGrpc.getEnrollMethod(), request, ATTEMPT_MILLIS);
   }
 }

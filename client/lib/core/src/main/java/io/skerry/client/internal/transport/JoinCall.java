@@ -19,12 +19,10 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.LocalHost;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
 import io.skerry.transport.security.TrustBundle;
-import io.skerry.transport.security.WorkloadAddress;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -41,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
@@ -58,49 +57,62 @@ public final class JoinCall {
   private final JoinRequest request;
   private final Deadline deadline;
 
-  public JoinCall(JoinToken token, KeyPair key, List<String> hosts, long timeoutMillis)
+  private JoinCall(
+      JoinToken token,
+      MethodDescriptor<JoinRequest, JoinReply> method,
+      KeyPair key,
+      long timeoutMillis,
+      UnaryOperator<JoinRequest.Builder> fields)
       throws GeneralSecurityException {
     this.token = token;
-    this.method = JoinServiceGrpc.getJoinMethod();
+    this.method = method;
     this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
     this.key = key;
-    this.request = request().addAllHosts(hosts).setHostName(LocalHost.name()).build();
+    this.request = fields.apply(request()).build();
+  }
+
+  /// Creates a call that redeems a join token.
+  public static JoinCall forJoin(
+      JoinToken token, KeyPair key, List<String> hosts, long timeoutMillis)
+      throws GeneralSecurityException {
+    return new JoinCall(
+        token,
+        JoinServiceGrpc.getJoinMethod(),
+        key,
+        timeoutMillis,
+        it -> it.addAllHosts(hosts).setHostName(LocalHost.name()));
   }
 
   /// Creates a call that exchanges an access token.
-  public JoinCall(AccessToken token, KeyPair key, long timeoutMillis)
+  public static JoinCall forToken(String user, JoinToken token, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
-    this.token = token.joinToken();
-    this.method = JoinServiceGrpc.getExchangeMethod();
-    this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
-    this.key = key;
-    this.request = request().setUser(token.user()).build();
+    return new JoinCall(
+        token, JoinServiceGrpc.getExchangeMethod(), key, timeoutMillis, it -> it.setUser(user));
   }
 
-  /// Creates a call that exchanges the OIDC token of a workload.
-  public JoinCall(WorkloadAddress address, String workloadToken, KeyPair key, long timeoutMillis)
+  /// @param workload has the workload's OIDC token as its secret
+  public static JoinCall forWorkload(
+      String user, JoinToken workload, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
-    String secret = hash(workloadToken);
-    this.token =
-        new JoinToken(address.cluster(), address.caFingerprint(), address.servers(), secret);
-    this.method = JoinServiceGrpc.getExchangeWorkloadMethod();
-    this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
-    this.key = key;
-    this.request = request().setUser(address.user()).setWorkloadToken(workloadToken).build();
+    return new JoinCall(
+        workload.withSecret(hash(workload.secret())),
+        JoinServiceGrpc.getExchangeWorkloadMethod(),
+        key,
+        timeoutMillis,
+        it -> it.setUser(user).setWorkloadToken(workload.secret()));
   }
 
   /// Creates a call that obtains a certificate for a device's own key at a mirror partner.
   ///
-  /// @param partner the cluster, CA and addresses; its secret is not used
-  public JoinCall(JoinToken partner, String deviceId, KeyPair key, long timeoutMillis)
+  /// @param device has the device's ID as its secret
+  public static JoinCall forDevice(JoinToken device, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
-    String secret = hash(partner.cluster() + '/' + deviceId);
-    this.token =
-        new JoinToken(partner.cluster(), partner.caFingerprint(), partner.servers(), secret);
-    this.method = JoinServiceGrpc.getExchangeDeviceMethod();
-    this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
-    this.key = key;
-    this.request = request().setDeviceId(deviceId).build();
+    return new JoinCall(
+        device.withSecret(hash(device.cluster() + '/' + device.secret())),
+        JoinServiceGrpc.getExchangeDeviceMethod(),
+        key,
+        timeoutMillis,
+        it -> it.setDeviceId(device.secret()));
   }
 
   private static String hash(String text) throws GeneralSecurityException {
@@ -217,24 +229,26 @@ public final class JoinCall {
 
   private JoinReply execute(String server, long seconds) {
     long remaining = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
+    long millis = Math.min(remaining, TimeUnit.SECONDS.toMillis(seconds));
+    return send(server, new PinnedCaVerifier(token.caFingerprint()), method, request, millis);
+  }
+
+  /// Sends one request to a join port, on a connection of its own.
+  static <Q, R> R send(
+      String server, TrustManager trust, MethodDescriptor<Q, R> method, Q request, long millis) {
     ManagedChannel channel =
         ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA))
-            .sslContext(tlsContext(new PinnedCaVerifier(token.caFingerprint())))
+            .sslContext(tlsContext(trust))
             .build();
-
     try {
-      return ClientCalls.blockingUnaryCall(
-          channel,
-          method,
-          CallOptions.DEFAULT.withDeadlineAfter(
-              Math.min(remaining, TimeUnit.SECONDS.toMillis(seconds)), TimeUnit.MILLISECONDS),
-          request);
+      CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+      return ClientCalls.blockingUnaryCall(channel, method, options, request);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  static SslContext tlsContext(TrustManager trust) {
+  private static SslContext tlsContext(TrustManager trust) {
     try {
       return GrpcSslContexts.configure(
               GrpcSslContexts.forClient().trustManager(trust), SslProvider.JDK)

@@ -1,4 +1,4 @@
-package io.skerry.client.auth;
+package io.skerry.client.internal.transport;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -7,11 +7,12 @@ import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.TrustBundle;
 import java.security.GeneralSecurityException;
 
-/// Converts the description of a mirror partner to what a call to its join port needs.
-final class PartnerAddress {
-  private PartnerAddress() {}
+/// Reaches the join port of a mirror partner.
+public final class PartnerCall {
+  private PartnerCall() {}
 
-  static JoinToken of(PartnerSite partner, String secret) throws SkerryException {
+  /// Returns what a [JoinCall] needs to present a secret to the partner.
+  public static JoinToken address(PartnerSite partner, String secret) throws SkerryException {
     try {
       if (partner.joinServers().isEmpty()) {
         throw new GeneralSecurityException("it has no address");
