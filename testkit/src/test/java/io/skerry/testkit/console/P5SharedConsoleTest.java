@@ -11,10 +11,10 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.Credentials;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.error.SkerryException;
-import io.skerry.console.DeviceLoginClient;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.provision.join.ConsoleLogin;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -195,12 +195,12 @@ class P5SharedConsoleTest {
       String url = tls.url().toString();
       for (Optional<String> wrong :
           List.of(Optional.<String>empty(), Optional.of("00".repeat(32)))) {
-        try (var login = new DeviceLoginClient(url, wrong)) {
+        try (var login = new ConsoleLogin(url, wrong)) {
           assertTrue(
               assertThrows(IOException.class, login::poll).toString().contains("not trusted"));
         }
       }
-      try (var login = new DeviceLoginClient(url, Optional.of(certificate.fingerprint()))) {
+      try (var login = new ConsoleLogin(url, Optional.of(certificate.fingerprint()))) {
         assertFalse(login.poll().isPresent());
       }
     }

@@ -48,7 +48,7 @@ public final class SharedConsole implements AutoCloseable {
       closers.push(skerry::close);
       closers.push(IdentityRenewer.start(identity, LOG::warn)::close);
       ConsoleGateway gateway = skerry.files().extension(ConsoleGateway.class);
-      DeviceLogin devices = new DeviceLogin();
+      DeviceRoutes devices = new DeviceRoutes();
       SharedSessions sessions = new SharedSessions(gateway, devices);
       closers.push(sessions::close);
       LinkVisits visits = new LinkVisits(gateway, sessions);

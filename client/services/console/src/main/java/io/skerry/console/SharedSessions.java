@@ -32,7 +32,7 @@ final class SharedSessions implements Authenticator, AutoCloseable {
           () ->
               new SkerryException(ErrorCode.BUSY, "", "Too many people are signing in; try again"));
   private final ConsoleGateway gateway;
-  private final DeviceLogin devices;
+  private final DeviceRoutes devices;
 
   private record Session(ConsoleGateway.Visitor visitor, ClientApi api) {
     void close() {
@@ -59,7 +59,7 @@ final class SharedSessions implements Authenticator, AutoCloseable {
     }
   }
 
-  SharedSessions(ConsoleGateway gateway, DeviceLogin devices) {
+  SharedSessions(ConsoleGateway gateway, DeviceRoutes devices) {
     this.gateway = gateway;
     this.devices = devices;
   }

@@ -3,8 +3,8 @@ package io.skerry.cli.setup;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.console.DeviceLoginClient;
 import io.skerry.provision.RaftRole;
+import io.skerry.provision.join.ConsoleLogin;
 import io.skerry.provision.join.TokenJoin;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class LoginCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     String token;
-    try (DeviceLoginClient login = connect()) {
+    try (ConsoleLogin login = connect()) {
       var _ = login.poll();
       printLine("Open " + login.page() + " and enter the code " + login.code());
       terminal().flush();
@@ -56,9 +56,9 @@ public final class LoginCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private DeviceLoginClient connect() {
+  private ConsoleLogin connect() {
     try {
-      return new DeviceLoginClient(url, fingerprint);
+      return new ConsoleLogin(url, fingerprint);
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,5 @@
 /// Obtains a first identity: by creating or restoring a cluster ([NewCluster]), with a join token
-/// ([TokenJoin]) or with a reusable secret ([Enrollment]).
+/// ([TokenJoin], [ConsoleLogin]) or with a reusable secret ([Enrollment]).
 @NullMarked
 package io.skerry.provision.join;
 

@@ -1,5 +1,6 @@
-package io.skerry.console;
+package io.skerry.provision.join;
 
+import io.skerry.client.auth.DeviceCode;
 import io.skerry.transport.security.JoinToken;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -21,8 +22,9 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// The device's side of [DeviceLogin]. Not thread-safe.
-public final class DeviceLoginClient implements AutoCloseable {
+/// Obtains a join token from a shared console, where a signed-in user confirms a [DeviceCode]. Not
+/// thread-safe.
+public final class ConsoleLogin implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(40);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Pattern REPLY =
@@ -37,7 +39,7 @@ public final class DeviceLoginClient implements AutoCloseable {
   /// @param fingerprint SHA-256 of the only certificate to trust; by default the system's CAs
   ///   decide
   /// @throws IllegalArgumentException if the URL is invalid, or uses plain HTTP beyond loopback
-  public DeviceLoginClient(String url, Optional<String> fingerprint) {
+  public ConsoleLogin(String url, Optional<String> fingerprint) {
     String base =
         (url.contains("://") ? url : "https://" + url).replaceFirst("(://[^/?#]*).*", "$1");
     if (!base.matches(
@@ -66,7 +68,7 @@ public final class DeviceLoginClient implements AutoCloseable {
   }
 
   public String code() {
-    return DeviceLogin.code(secret);
+    return DeviceCode.of(secret);
   }
 
   /// Returns the join token if the code has just been confirmed.
@@ -74,7 +76,7 @@ public final class DeviceLoginClient implements AutoCloseable {
   /// @throws IOException if the URL is not that of a reachable and trusted shared console
   public Optional<String> poll() throws IOException {
     HttpRequest request =
-        HttpRequest.newBuilder(origin.resolve(DeviceLogin.POLL_PATH + "?secret=" + secret))
+        HttpRequest.newBuilder(origin.resolve(DeviceCode.POLL_PATH + "?secret=" + secret))
             .timeout(REQUEST_TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();

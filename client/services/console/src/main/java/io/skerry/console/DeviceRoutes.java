@@ -1,17 +1,14 @@
 package io.skerry.console;
 
 import io.skerry.client.ConsoleGateway;
+import io.skerry.client.auth.DeviceCode;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,15 +19,7 @@ import java.util.concurrent.TimeUnit;
 /// code that is derived from it, and a signed-in person types that code. The next poll receives a
 /// join token. State exists only while a confirmation waits for that poll, so anonymous callers can
 /// fill no memory. Thread-safe.
-public final class DeviceLogin {
-  /// The endpoint that a device polls, with the parameter `secret`.
-  public static final String POLL_PATH = "/api/device/poll";
-
-  /// Crockford's base 32, which has no letters that resemble digits.
-  private static final String ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-
-  private static final int CODE_LENGTH = 12;
-  private static final int GROUP_LENGTH = 4;
+final class DeviceRoutes {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration TOKEN_TTL = Duration.ofMinutes(5);
 
@@ -46,33 +35,8 @@ public final class DeviceLogin {
 
   private record WaitingPoll(CompletableFuture<String> token) {}
 
-  DeviceLogin() {}
-
-  /// Returns the code for a device's random secret, such as `7K2M-X09Q-4TDB`.
-  public static String code(String secret) {
-    byte[] hash;
-    try {
-      hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
-    StringBuilder code = new StringBuilder();
-    for (int i = 0; i < CODE_LENGTH; i++) {
-      code.append(i > 0 && i % GROUP_LENGTH == 0 ? "-" : "");
-      code.append(ALPHABET.charAt(Math.floorMod(hash[i], ALPHABET.length())));
-    }
-    return code.toString();
-  }
-
-  private static String normalize(String code) {
-    return code.toUpperCase(Locale.ROOT)
-        .replaceAll("[-\\s]", "")
-        .replace('O', '0')
-        .replaceAll("[IL]", "1");
-  }
-
   void registerAnonymous(Routes routes) {
-    routes.post(POLL_PATH, this::poll);
+    routes.post(DeviceCode.POLL_PATH, this::poll);
   }
 
   void register(Routes routes, ConsoleGateway.Visitor visitor) {
@@ -80,7 +44,8 @@ public final class DeviceLogin {
   }
 
   private Poll poll(Call call) {
-    var confirmation = confirmations.remove(normalize(code(call.query("secret"))));
+    var confirmation =
+        confirmations.remove(DeviceCode.normalize(DeviceCode.of(call.query("secret"))));
     var token = new CompletableFuture<String>();
     return new Poll(
         confirmation != null && confirmation.complete(new WaitingPoll(token)) ? token.join() : "");
@@ -88,9 +53,10 @@ public final class DeviceLogin {
 
   private void confirm(Confirmation request, ConsoleGateway.Visitor visitor)
       throws SkerryException {
-    String code = normalize(request.code());
+    String code = DeviceCode.normalize(request.code());
     var confirmation = new CompletableFuture<WaitingPoll>();
-    if (code.length() != CODE_LENGTH || confirmations.putIfAbsent(code, confirmation) != null) {
+    if (code.length() != DeviceCode.LENGTH
+        || confirmations.putIfAbsent(code, confirmation) != null) {
       throw unknownCode();
     }
     CompletableFuture<String> token;
