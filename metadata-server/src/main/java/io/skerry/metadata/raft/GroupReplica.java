@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupReplica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration FAILED_STOP_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(1);
 
   /// How long a linearizable read waits for its barrier.
@@ -78,7 +79,7 @@ public final class GroupReplica implements AutoCloseable {
     this.settings = settings;
     this.store = store;
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
-    this.events = new ReplicaEvents(settings, node);
+    this.events = new ReplicaEvents(settings, node, transport);
     this.openFiles =
         new OpenFileTable(
             Duration.ofMillis(settings.openFileLeaseMillis()),
@@ -405,7 +406,7 @@ public final class GroupReplica implements AutoCloseable {
     closed = true;
     verifier.close();
     loop.close();
-    if (stopNode(STOP_TIMEOUT)) {
+    if (stopNode(events.hasFailed() ? FAILED_STOP_TIMEOUT : STOP_TIMEOUT)) {
       store.close();
     } else {
       LOG.error(
@@ -556,8 +557,7 @@ public final class GroupReplica implements AutoCloseable {
   ///
   /// @return whether it has stopped in time
   private boolean stopNode(Duration timeout) {
-    node.shutdown();
-    Thread waiter = Thread.ofPlatform().daemon().name("raft-join").start(this::awaitNodeStopped);
+    Thread waiter = Thread.ofPlatform().daemon().name("raft-join").start(this::shutDownNode);
     try {
       return waiter.join(timeout);
     } catch (InterruptedException e) {
@@ -566,8 +566,9 @@ public final class GroupReplica implements AutoCloseable {
     }
   }
 
-  private void awaitNodeStopped() {
+  private void shutDownNode() {
     try {
+      node.shutdown();
       node.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -184,7 +184,8 @@ final class GroupStateMachine extends StateMachineAdapter {
 
   @Override
   public void onError(RaftException failure) {
-    fail(failure);
+    // JRaft's own message is only the name of the error type.
+    fail(new IOException(identity + ": " + failure.getStatus().getErrorMsg(), failure));
   }
 
   /// Returns the term of the last snapshot that was loaded, or 0.

@@ -3,6 +3,7 @@ package io.skerry.metadata.raft;
 import com.alipay.sofa.jraft.Node;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
+import io.skerry.metadata.raft.transport.RaftTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   private final GroupSettings settings;
   private final Node node;
+  private final RaftTransport transport;
   private final ExecutorService listeners;
   private final ExecutorService replies;
   private final List<LongConsumer> onLeading = new CopyOnWriteArrayList<>();
@@ -62,7 +64,8 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   /// The leader term last reported to listeners, or 0 if not leader. Confined to the event thread.
   private long notifiedLeaderTerm;
 
-  ReplicaEvents(GroupSettings settings, Node node) {
+  ReplicaEvents(GroupSettings settings, Node node, RaftTransport transport) {
+    this.transport = transport;
     this.settings = settings;
     this.node = node;
     onApplying.add(feedWaiters);
@@ -238,8 +241,15 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     members = List.copyOf(addresses);
   }
 
+  boolean hasFailed() {
+    return fatalReported.get();
+  }
+
   @Override
   public void fatal(Throwable cause) {
+    // A failure can leave JRaft deadlocked as a leader that still sends heartbeats, and delay the
+    // shutdown of the other groups.
+    transport.isolate();
     loop.ifPresent(CommitLoop::stopAccepting);
     if (fatalReported.compareAndSet(false, true)) {
       LOG.error("group {}: fatal replica error", settings.group(), cause);

@@ -337,6 +337,26 @@ final class GroupReplicaTest {
     await().atMost(TestCluster.TIMEOUT).until(() -> others.stream().anyMatch(this::hasFailed));
   }
 
+  /// The failure leaves JRaft in the leader state, and it keeps sending heartbeats.
+  @Test
+  void failedLeaderIsReplacedBeforeItHasShutDown() throws Exception {
+    int lagging = TestCluster.others(cluster.leader()).get(0);
+    cluster.stop(lagging);
+    cluster.commit(TestCluster.putUserGroup("corrupted", 1));
+    for (int i = 0; i < 10; i++) {
+      cluster.commit(TestCluster.putUserGroup("evicts the entry cache", i));
+    }
+    int leader = cluster.leader(TestCluster.others(lagging));
+    long committed = cluster.replica(leader).appliedIndex();
+    corrupt(cluster.directory(leader).resolve("log/segment-0.log"), "corrupted");
+
+    cluster.start(lagging);
+
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> cluster.replica(lagging).appliedIndex() >= committed);
+  }
+
   private static void corrupt(Path file, String text) throws IOException {
     int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

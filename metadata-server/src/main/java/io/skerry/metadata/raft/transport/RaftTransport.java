@@ -61,6 +61,7 @@ public final class RaftTransport implements AutoCloseable {
   private final Map<Endpoint, PingStream> pingStreams = new HashMap<>();
 
   private final ScheduledExecutorService timer;
+  private volatile boolean isolated;
   private volatile boolean closed;
 
   /// @param selfAddress the host:port by which peers identify this server
@@ -74,7 +75,7 @@ public final class RaftTransport implements AutoCloseable {
       throw new UncheckedIOException(
           "cannot create a TLS context from this server's certificate", e);
     }
-    this.service = new RaftService(blocked::contains, leases, unreadable, pings, threads);
+    this.service = new RaftService(this::isBlocked, leases, unreadable, pings, threads);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());
@@ -161,6 +162,12 @@ public final class RaftTransport implements AutoCloseable {
     }
   }
 
+  /// Permanently blocks the Raft traffic of all groups, so that the peers treat this server as
+  /// failed. Does not block.
+  public void isolate() {
+    isolated = true;
+  }
+
   @Override
   public void close() {
     closed = true;
@@ -184,7 +191,7 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   boolean isBlocked(String peerAddress) {
-    return blocked.contains(peerAddress);
+    return isolated || blocked.contains(peerAddress);
   }
 
   /// Returns whether a send might succeed, and triggers a connection attempt if needed.
