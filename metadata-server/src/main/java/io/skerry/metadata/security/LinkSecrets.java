@@ -1,5 +1,6 @@
 package io.skerry.metadata.security;
 
+import io.skerry.proto.types.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -25,7 +26,7 @@ public final class LinkSecrets {
   /// Derives a secret from the creator's random seed, so that a retry yields the same link. Nobody
   /// can choose a secret, and thereby the ID of another credential.
   public static String secret(String user, byte[] seed) {
-    byte[] digest = sha256("link/" + user + '/' + HexFormat.of().formatHex(seed));
+    byte[] digest = Sha256.of("link/" + user + '/' + HexFormat.of().formatHex(seed));
     return encode(Arrays.copyOf(digest, BYTES));
   }
 
@@ -50,23 +51,15 @@ public final class LinkSecrets {
 
   /// Returns the stored form of a secret or a pass.
   public static String hash(String text) {
-    return HexFormat.of().formatHex(sha256(text));
+    return Sha256.hex(text);
   }
 
   /// Compares in constant time.
   public static boolean matches(String text, String hash) {
-    return MessageDigest.isEqual(sha256(text), HexFormat.of().parseHex(hash));
+    return MessageDigest.isEqual(Sha256.of(text), HexFormat.of().parseHex(hash));
   }
 
   private static String encode(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-  }
-
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support SHA-256", e);
-    }
   }
 }

@@ -11,6 +11,7 @@ import io.skerry.metadata.security.SecretFiles;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -21,13 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,8 +166,7 @@ final class ServerDirectories {
         dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
     Files.writeString(dir.resolve("certificate.pem"), ca.chain(certificate));
     Files.writeString(dir.resolve("authority.pem"), ca.trust().pem());
-    return HexFormat.of()
-        .formatHex(MessageDigest.getInstance("SHA-256").digest(pair.getPublic().getEncoded()));
+    return Sha256.hex(pair.getPublic().getEncoded());
   }
 
   private static byte[] ascii(String text) {

@@ -12,15 +12,25 @@ class SealingKeyTest {
   private static final SealingKey KEY =
       new SealingKey(
           HexFormat.of()
-              .parseHex("77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a"));
+              .parseHex("6db9df30aa07dd42ee5e8181afdb977e538f5e1fec8a06223f33f7013e525037"));
 
-  /// The key pair is the first one in section 6.1 of RFC 7748.
+  /// The key pair is the recipient's in appendix A.1.1 of RFC 9180.
   @Test
-  void derivesThePublicKey() throws GeneralSecurityException {
-    byte[] encoded = KEY.publicKey();
+  void derivesThePublicKey() {
     assertArrayEquals(
-        HexFormat.of().parseHex("8520f0098930a754748b7ddcb43ef75a0dbf3a0d26381af4eba4a98eaa9b4e6a"),
-        Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length));
+        HexFormat.of().parseHex("3948cfe0ad1ddb695d780e59077195da6c56506b027329794ab02bca80815c4d"),
+        KEY.publicKey());
+  }
+
+  @Test
+  void refusesMalformedKeysAndMessages() throws GeneralSecurityException {
+    byte[] sealed = SealingKey.seal(KEY.publicKey(), new byte[1]);
+    for (int length : new int[] {0, 31, 32, 33, 48, 64}) {
+      assertThrows(
+          GeneralSecurityException.class, () -> SealingKey.seal(new byte[length], new byte[1]));
+      assertThrows(GeneralSecurityException.class, () -> KEY.unseal(new byte[length]));
+      assertThrows(GeneralSecurityException.class, () -> KEY.unseal(Arrays.copyOf(sealed, length)));
+    }
   }
 
   @Test

@@ -17,8 +17,10 @@ import io.skerry.proto.rpc.ExportAccessRequest;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.Sha256;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /// Builds, signs and encrypts access documents. Not thread-safe, because a document must get its
 /// sequence number before a newer one is built.
@@ -62,7 +64,7 @@ final class AccessExporter {
         number(
             context,
             context.exchange(rows).exported(),
-            AccessMessages.digest(document.build()),
+            Sha256.hex(document.build().toByteArray()),
             request.getRenumber());
     ExportAccessReply.Builder reply = ExportAccessReply.newBuilder().setSequence(sequence);
     if (sequence != request.getKnownSequence()) {
@@ -83,11 +85,9 @@ final class AccessExporter {
     if (keys.isEmpty()) {
       return export;
     }
-    for (int i = 0; i < keys.size(); i += BATCH) {
-      submit(
-          context,
-          new RecordExport(context.partner(), keys.subList(i, Math.min(keys.size(), i + BATCH))));
-    }
+    keys.stream()
+        .gather(Gatherers.windowFixed(BATCH))
+        .forEachOrdered(batch -> submit(context, new RecordExport(context.partner(), batch)));
     export =
         shared.calls().scan(root, view -> AccountExport.of(view, namespace, context.partner()));
     if (!export.unrecorded().isEmpty()) {

@@ -27,6 +27,7 @@ import io.skerry.proto.types.AccountIdMap;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.Sha256;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 
 /// Verifies and applies access documents. Not thread-safe, because a document must be applied
 /// before a newer one is admitted.
@@ -66,8 +68,11 @@ final class AccessImporter {
             ? List.of()
             : document.getAccountsList().stream().map(AccessMessages::account).toList();
     String digest =
-        AccessMessages.digest(
-            AccessDocument.newBuilder().addAllAccounts(document.getAccountsList()).build());
+        Sha256.hex(
+            AccessDocument.newBuilder()
+                .addAllAccounts(document.getAccountsList())
+                .build()
+                .toByteArray());
     boolean changed = !before.imported().digest().equals(digest) || request.getMergeCount() > 0;
     long noticeMillis = pairing ? 0 : shared.mutations().nowMillis();
     Set<String> notices = new LinkedHashSet<>();
@@ -151,10 +156,12 @@ final class AccessImporter {
             !merge.isEmpty() && onlyReceivesFrom(context.partner()));
     Map<Integer, List<AccountKey>> groups = new TreeMap<>();
     accounts.stream().filter(CarriedAccount::isGroup).forEach(it -> groups.put(it.id(), it.keys()));
-    List<CarriedAccount> ordered = accounts.stream().sorted(CarriedAccount.IMPORT_ORDER).toList();
     List<String> notices = new ArrayList<>();
-    for (int i = 0; i < ordered.size(); i += BATCH) {
-      List<CarriedAccount> batch = ordered.subList(i, Math.min(ordered.size(), i + BATCH));
+    for (List<CarriedAccount> batch :
+        accounts.stream()
+            .sorted(CarriedAccount.IMPORT_ORDER)
+            .gather(Gatherers.windowFixed(BATCH))
+            .toList()) {
       List<String> more =
           submit(
                   context,

@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.access;
 
-import com.google.protobuf.MessageLite;
 import io.skerry.metadata.codec.AccountRows;
 import io.skerry.metadata.command.access.CarriedAccount;
 import io.skerry.metadata.model.account.LinkedAccount;
@@ -10,9 +9,6 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.CarriedAccountInfo;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.wire.AccountMessages;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /// Converts the accounts of an access document.
@@ -69,14 +65,5 @@ final class AccessMessages {
         && (site.isEmpty() || PartnerSite.isValidName(site))
         && account.history().life() >= 0
         && account.history().ranges().stream().noneMatch(it -> it.contains(0));
-  }
-
-  static String digest(MessageLite message) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(message.toByteArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

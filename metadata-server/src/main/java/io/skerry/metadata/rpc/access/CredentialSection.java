@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /// Carries the credentials of a namespace's users (ADR 0053).
 final class CredentialSection implements AccessSection {
@@ -81,8 +82,7 @@ final class CredentialSection implements AccessSection {
                         || !(it instanceof ImportCredentials.Withdraw step)
                         || step.ended())
             .toList();
-    for (int i = 0; i < steps.size(); i += STEPS_PER_COMMAND) {
-      var batch = steps.subList(i, Math.min(steps.size(), i + STEPS_PER_COMMAND));
+    for (var batch : steps.stream().gather(Gatherers.windowFixed(STEPS_PER_COMMAND)).toList()) {
       var command = new ImportCredentials(now, target.namespace().id(), target.partner(), batch);
       var _ = shared.mutations().submitWithoutSession(root, Caller.SERVICE, command);
     }

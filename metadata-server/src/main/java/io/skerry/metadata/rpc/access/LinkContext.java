@@ -31,7 +31,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
   static LinkContext resolve(HandlerDependencies shared, AccessLink request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver resolver = shared.resolver();
-    Caller caller = resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdmin();
+    Caller caller = resolver.requireMirrorOrAdmin();
     String name = request.getNamespace();
     Optional<String> own = RequestResolver.mirrorNamespace();
     if (own.filter(it -> !it.equals(name)).isPresent()) {

@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.admin;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -25,7 +24,6 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
-import io.skerry.metadata.rpc.identity.JoinHandlers;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.mirror.SignedStatement;
@@ -42,6 +40,7 @@ import io.skerry.proto.rpc.UpdatePartnerRequest;
 import io.skerry.proto.types.Handover;
 import io.skerry.proto.types.NamespaceLocation;
 import io.skerry.proto.types.PartnerSite;
+import io.skerry.proto.types.Sha256;
 import io.skerry.proto.types.SiteLocations;
 import io.skerry.proto.wire.PartnerMessages;
 import java.nio.ByteBuffer;
@@ -49,7 +48,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -123,7 +121,7 @@ public final class PartnerHandlers implements BindableService {
     }
     var all = PartnerMessages.message(new SiteLocations(site(), locations)).toBuilder();
     byte[] bytes = all.addAllNames(names().toList()).build().toByteArray();
-    announced.set(ByteBuffer.wrap(JoinHandlers.sha256(bytes)).getLong());
+    announced.set(ByteBuffer.wrap(Sha256.of(bytes)).getLong());
   }
 
   private PartnerSite site() {
@@ -152,7 +150,7 @@ public final class PartnerHandlers implements BindableService {
 
   private Found find(String namespace, String id) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.caller().isMirror() ? resolver.caller() : resolver.requireAdmin();
+    Caller caller = resolver.requireMirrorOrAdmin();
     RequestResolver.Location location = resolver.locate(namespace);
     var access = new MirrorAccess(caller, 0, location.namespace().id(), id);
     return calls.read(
@@ -181,7 +179,7 @@ public final class PartnerHandlers implements BindableService {
             .build();
     var reply = DescribeSiteReply.newBuilder();
     found.side().partner().ifPresent(it -> reply.setPartnerDigest(it.digest()));
-    if (!digest(payload.toByteString()).equals(request.getKnownDigest())) {
+    if (!Sha256.hex(payload.toByteArray()).equals(request.getKnownDigest())) {
       reply.setStatement(statements.sign(PURPOSE, found.side(), payload));
     }
     return reply.build();
@@ -209,7 +207,7 @@ public final class PartnerHandlers implements BindableService {
             site,
             Base64.getEncoder().encodeToString(payload.getSealingKey().toByteArray()),
             body.getIssuedMillis(),
-            digest(body.getPayload()),
+            Sha256.hex(body.getPayload().toByteArray()),
             payload.getNamespaces(),
             found.side().partner().map(MirrorPartner::pairedMillis).orElse(body.getIssuedMillis()));
     List<Handover> handovers = PartnerMessages.handovers(payload.getHandoversList());
@@ -231,9 +229,5 @@ public final class PartnerHandlers implements BindableService {
       // Refused below.
     }
     throw RpcException.invalid("the partner's statement is malformed");
-  }
-
-  private static String digest(ByteString payload) {
-    return HexFormat.of().formatHex(JoinHandlers.sha256(payload.toByteArray()));
   }
 }

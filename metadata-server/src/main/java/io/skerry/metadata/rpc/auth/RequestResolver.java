@@ -237,6 +237,12 @@ public final class RequestResolver {
     return TokenScopeCheck.mirrorNamespace();
   }
 
+  /// Returns the caller, which must be a mirror identity or an administrator.
+  public Caller requireMirrorOrAdmin() {
+    Caller caller = caller();
+    return caller.isMirror() ? caller : requireAdmin();
+  }
+
   /// Returns whether the caller is a mirror identity whose token still authorizes it to pair.
   public boolean isPairing(long nowMillis) {
     PeerIdentity identity = identity();

@@ -139,12 +139,7 @@ public final class Statements {
 
   /// Returns the public key with which partners encrypt secrets for this cluster.
   public ByteString sealingKey() {
-    try {
-      return ByteString.copyFrom(
-          keys.sealingKey(resolver.snapshot().newestMacSecret()).publicKey());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot derive the sealing key", e);
-    }
+    return ByteString.copyFrom(keys.sealingKey(resolver.snapshot().newestMacSecret()).publicKey());
   }
 
   /// Encrypts a secret that only the link's other side can read. The result differs each time.

@@ -12,6 +12,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Sha256;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerChain;
@@ -25,7 +26,6 @@ import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /// Gives handlers access to the CA, moves identities to a new CA, and records the credentials that
 /// are issued during a rotation (ADR 0038).
@@ -154,7 +154,7 @@ final class CredentialIssuer {
   }
 
   private static String hash(byte[] bytes) {
-    return HexFormat.of().formatHex(JoinHandlers.sha256(bytes));
+    return Sha256.hex(bytes);
   }
 
   private static String callerHost() {

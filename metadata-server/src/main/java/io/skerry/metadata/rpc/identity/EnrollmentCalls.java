@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.EnrollReply;
 import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class EnrollmentCalls {
     byte[] tokenSecret = secret.tokenSecret(mac);
     Token row =
         new Token(
-            JoinHandlers.sha256(tokenSecret),
+            Sha256.of(tokenSecret),
             secret.role(),
             name,
             new Node.Location(site, name),
@@ -82,7 +83,7 @@ public final class EnrollmentCalls {
             shared.resolver().snapshot().newestMacSecret().version());
     shared
         .mutations()
-        .submitWithoutSession(root, Caller.SERVICE, new Enroll(row, JoinHandlers.sha256(key), now));
+        .submitWithoutSession(root, Caller.SERVICE, new Enroll(row, Sha256.of(key), now));
     Audit.record(secret.role().label() + '/' + name, "Enroll", "done");
     String token = servers.joinToken(tokenSecret).text();
     return EnrollReply.newBuilder()

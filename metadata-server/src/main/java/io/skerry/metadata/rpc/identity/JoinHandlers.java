@@ -29,6 +29,7 @@ import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.rpc.MetadataServerInfo;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedCredential;
@@ -36,7 +37,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
@@ -156,8 +156,8 @@ public final class JoinHandlers implements BindableService {
   private JoinReply admit(JoinRequest request) {
     GroupReplica root = root(request);
     PublicKey key = verifiedKey(request);
-    byte[] hash = sha256(request.getSecret().toByteArray());
-    byte[] keyHash = sha256(key.getEncoded());
+    byte[] hash = Sha256.of(request.getSecret().toByteArray());
+    byte[] keyHash = Sha256.of(key.getEncoded());
     Optional<Token> found = calls.read(root, view -> view.get(Token.key(hash)));
     Token token =
         found
@@ -325,14 +325,6 @@ public final class JoinHandlers implements BindableService {
     input.writeBytes(token.hash());
     input.writeBytes(key.getEncoded());
     input.writeBytes(String.join("\n", hosts).getBytes(StandardCharsets.UTF_8));
-    return sha256(input.toByteArray());
-  }
-
-  public static byte[] sha256(byte[] secret) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(secret);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support SHA-256", e);
-    }
+    return Sha256.of(input.toByteArray());
   }
 }

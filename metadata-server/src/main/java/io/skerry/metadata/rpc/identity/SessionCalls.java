@@ -24,7 +24,7 @@ import io.skerry.proto.rpc.SignOutRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import java.util.HexFormat;
+import io.skerry.proto.types.Sha256;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ final class SessionCalls {
     String hash = hash(request.getSecret());
     submit(
         new CreateSession(
-            JoinHandlers.sha256(request.getTokenSecret().toByteArray()),
+            Sha256.of(request.getTokenSecret().toByteArray()),
             hash,
             mutations.nowMillis(),
             request.getNote()));
@@ -117,7 +117,7 @@ final class SessionCalls {
     if (secret.size() != SECRET_BYTES) {
       throw RpcException.invalid("the session secret has an invalid length");
     }
-    return HexFormat.of().formatHex(JoinHandlers.sha256(secret.toByteArray()));
+    return Sha256.hex(secret.toByteArray());
   }
 
   static Optional<Credential> find(RootGroupSnapshot rows, String hash) {

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Revocations;
@@ -28,7 +29,6 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,7 +64,7 @@ final class TokenExchange {
   JoinReply issueCertificate(GroupReplica root, JoinRequest request, PublicKey key) {
     // Read the clock before the token, so that a concurrent revocation postdates the certificate.
     long now = mutations.nowMillis();
-    String hash = HexFormat.of().formatHex(JoinHandlers.sha256(request.getSecret().toByteArray()));
+    String hash = Sha256.hex(request.getSecret().toByteArray());
     Holder holder =
         calls
             .read(root, view -> holder(view, request.getUser(), hash))
@@ -97,13 +97,13 @@ final class TokenExchange {
   JoinReply issueForDevice(JoinRequest request, PublicKey key) {
     byte[] context =
         (servers.cluster() + '/' + request.getDeviceId()).getBytes(StandardCharsets.UTF_8);
-    if (!MessageDigest.isEqual(JoinHandlers.sha256(context), request.getSecret().toByteArray())) {
+    if (!MessageDigest.isEqual(Sha256.of(context), request.getSecret().toByteArray())) {
       throw new RpcException(
           ErrorCode.TOKEN_REFUSED, "the proof of possession is for another cluster or device");
     }
     long now = mutations.nowMillis();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
-    String keyHash = HexFormat.of().formatHex(JoinHandlers.sha256(key.getEncoded()));
+    String keyHash = Sha256.hex(key.getEncoded());
     Credential device =
         rows.credential(CredentialKind.DEVICE, request.getDeviceId())
             .filter(it -> it.origin().isImported())

@@ -8,6 +8,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.Sha256;
 
 /// The secret of a join or access token. It is derived from the request, so that a retry returns
 /// the token that the first attempt registered.
@@ -32,6 +33,6 @@ record TokenSecret(KeyRing keys, Secret mac, RequestKey request) {
   }
 
   byte[] hash() {
-    return JoinHandlers.sha256(bytes());
+    return Sha256.of(bytes());
   }
 }

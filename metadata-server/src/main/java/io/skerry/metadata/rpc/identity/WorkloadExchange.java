@@ -20,9 +20,9 @@ import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.proto.types.TemporaryKey;
 import io.skerry.proto.wire.WorkloadMessages;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -58,7 +58,7 @@ final class WorkloadExchange {
 
   /// @param key a public key whose possession the caller has proved for the request's secret
   JoinReply issueCertificate(JoinRequest request, PublicKey key) {
-    byte[] hash = JoinHandlers.sha256(request.getWorkloadToken().getBytes(StandardCharsets.UTF_8));
+    byte[] hash = Sha256.of(request.getWorkloadToken());
     if (!MessageDigest.isEqual(hash, request.getSecret().toByteArray())) {
       throw RpcException.invalid("the proof of possession is for another token");
     }

@@ -1,8 +1,6 @@
 package io.skerry.proto.types;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// An order-independent digest of a set of chunks: their count and the sum of their hashes modulo
 /// 2^128. Chunks can be added and removed incrementally. Immutable.
@@ -29,12 +27,8 @@ public record ChunkDigest(long count, long high, long low) {
             .putInt(length)
             .putInt(checksum)
             .array();
-    try {
-      ByteBuffer hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(content));
-      return new ChunkDigest(1, hash.getLong(), hash.getLong());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-    }
+    ByteBuffer hash = ByteBuffer.wrap(Sha256.of(content));
+    return new ChunkDigest(1, hash.getLong(), hash.getLong());
   }
 
   /// Returns the digest of the union. The two sets must be disjoint.

@@ -1,12 +1,11 @@
 package io.skerry.transport.security;
 
 import io.skerry.proto.types.Secret;
+import io.skerry.proto.types.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 
 /// A single-use credential that an administrator issues to a joining node or user. The text form is
@@ -64,8 +63,7 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
   /// Returns the fingerprint of a CA certificate in the format of [#caFingerprint].
   public static String fingerprint(X509Certificate ca) {
     try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
-      return HexFormat.of().formatHex(digest);
+      return Sha256.hex(ca.getEncoded());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot hash the CA certificate", e);
     }

@@ -8,10 +8,10 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -91,12 +91,7 @@ public final class ChecksumCommand extends PathCommand {
   }
 
   private static String digest(FileSystem files, String path) throws IOException {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IOException("SHA-256 is not available in this JVM", e);
-    }
+    MessageDigest digest = Sha256.newDigest();
     byte[] buffer = new byte[BUFFER_BYTES];
     try (FileReader reader = files.open(path);
         InputStream stream = reader.stream()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -15,7 +16,6 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -69,7 +69,7 @@ final class SampleTree {
 
   /// Returns a single digest of all file names and data.
   String digest() {
-    MessageDigest all = sha256();
+    MessageDigest all = Sha256.newDigest();
     digests.forEach((name, digest) -> all.update((name + '\0' + digest + '\n').getBytes(UTF_8)));
     return HexFormat.of().formatHex(all.digest());
   }
@@ -138,7 +138,7 @@ final class SampleTree {
   }
 
   private static String digest(Path file) throws IOException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     byte[] buffer = new byte[64 * 1024];
     try (InputStream in = Files.newInputStream(file)) {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
@@ -146,14 +146,6 @@ final class SampleTree {
       }
     }
     return HexFormat.of().formatHex(digest.digest());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-    }
   }
 
   /// Deletes a local tree if it exists.

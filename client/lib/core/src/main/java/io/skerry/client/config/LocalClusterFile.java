@@ -1,13 +1,10 @@
 package io.skerry.client.config;
 
+import io.skerry.proto.types.Sha256;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -93,22 +90,15 @@ public record LocalClusterFile(Path dir) {
   }
 
   private String recordName() {
-    return RECORD + sha256(place().toString());
+    return RECORD + Sha256.hex(place().toString());
   }
 
   private String record() throws IOException {
     Path file = dir.resolve(FILE);
     String content = Files.isRegularFile(file) ? Files.readString(file) : "";
-    return sha256(Files.getOwner(dir, LinkOption.NOFOLLOW_LINKS) + "\n" + content) + ' ' + place();
-  }
-
-  private static String sha256(String text) {
-    try {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-    }
+    return Sha256.hex(Files.getOwner(dir, LinkOption.NOFOLLOW_LINKS) + "\n" + content)
+        + ' '
+        + place();
   }
 
   /// Reads the cluster's profile. Throws [ConfigurationException] if the file is invalid.

@@ -5,14 +5,11 @@ import io.skerry.client.auth.SiteLogins;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.Sha256;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.WorkloadAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /// Builds a client configuration from an access token (ADR 0008) or a workload's token, without a
@@ -124,11 +121,6 @@ public final class TokenAccess {
   }
 
   private static String hash(String credential) {
-    try {
-      byte[] text = credential.getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Sha256.hex(credential).substring(0, 32);
   }
 }

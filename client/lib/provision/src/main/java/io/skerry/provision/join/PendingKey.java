@@ -7,13 +7,11 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Sha256;
 import io.skerry.provision.NodeFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /// The private key of an unfinished join.
@@ -31,7 +29,7 @@ final class PendingKey {
 
   /// Returns the pending key for a token. The file name is a hash and does not reveal the token.
   static PendingKey of(ProcessEnvironment environment, String token) {
-    byte[] digest = sha256(token.strip().getBytes(StandardCharsets.UTF_8));
+    byte[] digest = Sha256.of(token.strip());
     String name = HexFormat.of().formatHex(digest, 0, NAME_BYTES) + ".pem";
     Path config = ClientConfigFile.of(environment).path().toAbsolutePath();
     return new PendingKey(config.resolveSibling("joining").resolve(name));
@@ -60,13 +58,5 @@ final class PendingKey {
   /// Deletes the key file once no retry can need it.
   void delete() throws IOException {
     Files.deleteIfExists(file);
-  }
-
-  private static byte[] sha256(byte[] text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-    }
   }
 }

@@ -18,13 +18,13 @@ import io.skerry.console.http.Routes;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,11 +147,9 @@ final class UploadRoutes {
   private Existing digest(FileStatus file, long offset) throws IOException {
     try (FileReader reader = files.open(PinnedPath.of(file));
         InputStream in = reader.stream(offset, PIECE_BYTES)) {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      MessageDigest sha256 = Sha256.newDigest();
       in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
       return new Existing(reader.status(), Optional.of(HexFormat.of().formatHex(sha256.digest())));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 

@@ -1,13 +1,12 @@
 package io.skerry.console.http;
 
 import io.skerry.client.admin.SignOn;
+import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -80,24 +79,19 @@ final class Assets {
   String contentSecurityPolicy() throws IOException {
     String importMap =
         IMPORT_MAP.matcher(text(ROOT + "/index.html")).results().findFirst().orElseThrow().group(1);
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(importMap.getBytes(StandardCharsets.UTF_8));
-      return String.join(
-          "; ",
-          "default-src 'none'",
-          "script-src 'self' 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'",
-          "style-src 'self'",
-          "img-src 'self'",
-          "connect-src 'self'",
-          "base-uri 'none'",
-          "form-action 'none'",
-          "frame-ancestors 'none'",
-          "trusted-types workers",
-          "require-trusted-types-for 'script'");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    byte[] hash = Sha256.of(importMap);
+    return String.join(
+        "; ",
+        "default-src 'none'",
+        "script-src 'self' 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'",
+        "style-src 'self'",
+        "img-src 'self'",
+        "connect-src 'self'",
+        "base-uri 'none'",
+        "form-action 'none'",
+        "frame-ancestors 'none'",
+        "trusted-types workers",
+        "require-trusted-types-for 'script'");
   }
 
   private static String library(String group, String directory, String name) throws IOException {
