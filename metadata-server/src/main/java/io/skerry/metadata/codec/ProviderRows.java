@@ -7,60 +7,29 @@ import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.keys.WrappedKey;
-import io.skerry.proto.stored.GroupMappingRow;
 import io.skerry.proto.stored.IdentityProviderRow;
 import io.skerry.proto.stored.ImportedProviderAccountRow;
 import io.skerry.proto.stored.ProviderAccountRow;
-import io.skerry.proto.types.ProviderSettings;
-import java.time.Duration;
+import io.skerry.proto.wire.ProviderMessages;
 
 /// Converts the rows of the identity provider and its accounts to and from protobuf.
 final class ProviderRows {
   private ProviderRows() {}
 
   static MessageLite message(IdentityProvider r) {
-    ProviderSettings settings = r.settings();
-    ProviderSettings.Mapping mapping = settings.mapping();
-    var row =
-        IdentityProviderRow.newBuilder()
-            .setIssuer(settings.issuer())
-            .setClientId(settings.clientId())
-            .setCaCertificates(settings.caCertificates())
-            .addAllScopes(settings.scopes())
-            .setGroupsClaim(mapping.claim())
-            .setAdmission(mapping.admission())
-            .addAllAdmins(mapping.admins())
-            .addAllOperators(mapping.operators())
-            .setLeaseMillis(settings.lease().toMillis())
-            .setKey(ByteString.copyFrom(r.tokenKey().bytes()))
-            .setKeyVersion(r.tokenKey().version())
-            .setClientSecret(r.clientSecret())
-            .setCreatedAtMillis(r.createdAtMillis())
-            .setConfiguredAtMillis(r.configuredAtMillis());
-    for (ProviderSettings.Group it : mapping.groups()) {
-      row.addGroups(GroupMappingRow.newBuilder().setValue(it.value()).setGroup(it.group()));
-    }
-    return row.build();
+    return IdentityProviderRow.newBuilder()
+        .setSettings(ProviderMessages.message(r.settings()))
+        .setKey(ByteString.copyFrom(r.tokenKey().bytes()))
+        .setKeyVersion(r.tokenKey().version())
+        .setClientSecret(r.clientSecret())
+        .setCreatedAtMillis(r.createdAtMillis())
+        .setConfiguredAtMillis(r.configuredAtMillis())
+        .build();
   }
 
   static Row provider(IdentityProviderRow r) {
-    var mapping =
-        new ProviderSettings.Mapping(
-            r.getGroupsClaim(),
-            r.getAdmission(),
-            r.getGroupsList().stream()
-                .map(it -> new ProviderSettings.Group(it.getValue(), it.getGroup()))
-                .toList(),
-            r.getAdminsList(),
-            r.getOperatorsList());
     return new IdentityProvider(
-        new ProviderSettings(
-            r.getIssuer(),
-            r.getClientId(),
-            r.getCaCertificates(),
-            r.getScopesList(),
-            mapping,
-            Duration.ofMillis(r.getLeaseMillis())),
+        ProviderMessages.settings(r.getSettings()),
         new WrappedKey(r.getKeyVersion(), r.getKey().toByteArray()),
         r.getClientSecret(),
         r.getCreatedAtMillis(),

@@ -217,11 +217,14 @@ public final class RootGroupSnapshot {
     return cluster;
   }
 
+  /// Requires a bootstrapped cluster.
+  public String clusterId() {
+    return cluster.orElseThrow().cluster();
+  }
+
   /// Returns the name by which mirror partners know this cluster. Requires a bootstrapped cluster.
   public String siteName() {
-    return siteName
-        .map(SiteName::name)
-        .orElseGet(() -> PartnerSite.defaultName(cluster.orElseThrow().cluster()));
+    return siteName.map(SiteName::name).orElseGet(() -> PartnerSite.defaultName(clusterId()));
   }
 
   /// Returns the external stores that have not been removed.
@@ -416,13 +419,13 @@ public final class RootGroupSnapshot {
   public Set<String> homes(int uid) {
     return linkedAccount(false, uid)
         .map(it -> Set.copyOf(it.keys().stream().map(AccountKey::home).toList()))
-        .orElseGet(() -> Set.of(cluster.orElseThrow().cluster()));
+        .orElseGet(() -> Set.of(clusterId()));
   }
 
   /// Returns a caller with the homes of a user, as `Roles.audience` names them.
   public Caller withHomes(Caller caller, int uid) {
     return linkedAccount(false, uid)
-        .map(it -> caller.withHomes(it.keys(), cluster.orElseThrow().cluster()))
+        .map(it -> caller.withHomes(it.keys(), clusterId()))
         .orElse(caller);
   }
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
+import java.util.Optional;
 
 /// A client's access to one link.
 ///
@@ -28,6 +29,13 @@ public record MirrorAccess(Caller caller, long token, int namespace, String id) 
     return state.mirrors(namespace).stream()
         .filter(it -> it.id().equals(id) && (unused || mayUse(caller, it)))
         .findFirst()
+        .orElseThrow(() -> notFound("No such mirror link"));
+  }
+
+  /// Like [#find], but only for a caller who may use the link already.
+  public Mirror findUsable(StateReader state) throws RejectedException {
+    return Optional.of(find(state))
+        .filter(it -> mayUse(caller, it))
         .orElseThrow(() -> notFound("No such mirror link"));
   }
 

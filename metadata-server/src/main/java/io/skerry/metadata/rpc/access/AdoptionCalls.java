@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /// Adopts the accounts of a lost site. Retries are safe.
 final class AdoptionCalls {
@@ -43,7 +44,7 @@ final class AdoptionCalls {
     RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
     String site = RequestMapper.sanitize(request.getSite());
     List<LinkedAccount> all = shared.calls().scan(root, view -> view.scanAll(LinkedAccount.all()));
-    Set<String> clusters = clustersNamed(site, all, CredentialSection.cluster(rows));
+    Set<String> clusters = clustersNamed(site, all, rows.clusterId());
     rows.namespaces().forEach(it -> requireIndependent(it, clusters, site));
     List<LinkedAccount> accounts =
         all.stream()
@@ -56,9 +57,11 @@ final class AdoptionCalls {
             .map(User::name)
             .toList();
     var _ = shared.calls().scan(root, view -> requireAdoptable(view, rows, users));
-    for (int i = 0; i < accounts.size(); i += ACCOUNTS_PER_COMMAND) {
-      var keys =
-          accounts.stream().skip(i).limit(ACCOUNTS_PER_COMMAND).map(LinkedAccount::key).toList();
+    for (var keys :
+        accounts.stream()
+            .map(LinkedAccount::key)
+            .gather(Gatherers.windowFixed(ACCOUNTS_PER_COMMAND))
+            .toList()) {
       var _ =
           shared
               .mutations()

@@ -72,7 +72,7 @@ final class CredentialDecoder {
 
   private CredentialImportPlanner.Holder holder(
       User user, CredentialHolderInfo info, Map<String, InodeId> directories) {
-    String cluster = CredentialSection.cluster(rows);
+    String cluster = rows.clusterId();
     List<Credential> credentials = new ArrayList<>();
     Set<String> withheld = new HashSet<>(info.getWithheldIdsList());
     List<Activity> lastUses = new ArrayList<>();

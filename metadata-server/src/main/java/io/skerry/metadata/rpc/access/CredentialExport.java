@@ -201,7 +201,7 @@ final class CredentialExport {
           case Credential.AccessToken token -> new Credential.AccessToken(token.hash(), 0);
           default -> row.detail();
         };
-    String home = row.origin().isImported() ? row.origin().home() : CredentialSection.cluster(rows);
+    String home = row.origin().isImported() ? row.origin().home() : rows.clusterId();
     var terms =
         new CredentialTerms(
             row.terms().note(),

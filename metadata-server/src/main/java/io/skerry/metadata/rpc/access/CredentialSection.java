@@ -44,19 +44,15 @@ final class CredentialSection implements AccessSection {
 
   @Override
   public void export(AccessSource source, AccessDocument.Builder document) {
-    if (!source.link().config().peer().clusterId().equals(cluster(source.rows()))) {
+    if (!source.link().config().peer().clusterId().equals(source.rows().clusterId())) {
       document.setCredentials(new CredentialExport(shared, source, this::secret).build());
     }
-  }
-
-  static String cluster(RootGroupSnapshot rows) {
-    return rows.cluster().orElseThrow().cluster();
   }
 
   @Override
   public boolean apply(AccessTarget target, AccessDocument document) {
     RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
-    if (target.partner().equals(cluster(rows))) {
+    if (target.partner().equals(rows.clusterId())) {
       return true;
     }
     var decoder = new CredentialDecoder(rows, target, shared.keys(), this::secret);

@@ -15,7 +15,6 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.AccessLink;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
@@ -47,20 +46,9 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
                     RpcException.notFound(
                         "unknown namespace \"" + RequestMapper.sanitize(name) + '"'));
     GroupReplica data = resolver.replica(namespace.group());
+    var access = new MirrorAccess(caller, 0, namespace.id(), request.getLinkId());
     Statements.Side side =
-        shared
-            .calls()
-            .read(
-                data,
-                view ->
-                    view.mirrors(namespace.id()).stream()
-                        .filter(
-                            it ->
-                                it.id().equals(request.getLinkId())
-                                    && MirrorAccess.mayUse(caller, it))
-                        .findFirst()
-                        .map(it -> Statements.Side.of(view, it))
-                        .orElseThrow(() -> RejectedException.notFound("No such mirror link")));
+        shared.calls().read(data, view -> Statements.Side.of(view, access.findUsable(view)));
     return new LinkContext(caller, namespace, data, side);
   }
 
@@ -74,7 +62,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
 
   /// Returns whether both sides are namespaces of one cluster, and so share their accounts.
   boolean isLocal(RootGroupSnapshot rows) {
-    return partner().equals(rows.cluster().orElseThrow().cluster());
+    return partner().equals(rows.clusterId());
   }
 
   AccessExchange exchange(RootGroupSnapshot rows) {

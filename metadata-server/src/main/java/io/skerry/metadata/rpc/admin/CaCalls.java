@@ -96,8 +96,7 @@ final class CaCalls {
       }
       if (prepared.filter(it -> it.trust().mayReplace(current.trust())).isEmpty()) {
         Instant validFrom = Instant.ofEpochMilli(mutations.nowMillis()).minus(BACKDATE);
-        prepared =
-            Optional.of(current.successor(rows.cluster().orElseThrow().cluster(), validFrom));
+        prepared = Optional.of(current.successor(rows.clusterId(), validFrom));
       }
       return prepared.orElseThrow();
     } catch (GeneralSecurityException e) {

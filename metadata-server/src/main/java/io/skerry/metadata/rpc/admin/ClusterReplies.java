@@ -303,7 +303,7 @@ final class ClusterReplies {
 
   private static String homeSite(RootGroupSnapshot rows, boolean isGroup, int id) {
     return rows.linkedAccount(isGroup, id)
-        .filter(it -> !it.hasHome(rows.cluster().orElseThrow().cluster()))
+        .filter(it -> !it.hasHome(rows.clusterId()))
         .map(it -> it.origin().site())
         .orElse("");
   }

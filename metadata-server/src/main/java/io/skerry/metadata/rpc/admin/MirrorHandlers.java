@@ -303,8 +303,7 @@ public final class MirrorHandlers implements BindableService {
 
   private Caller caller() {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.caller();
-    return caller.isMirror() ? caller : resolver.requireAdmin();
+    return resolver.requireMirrorOrAdmin();
   }
 
   private GroupCalls.Applied submit(Side side, ClientCommand command) {

@@ -25,7 +25,6 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.mirror.SignedStatement;
 import io.skerry.proto.mirror.SiteStatement;
 import io.skerry.proto.mirror.StatementBody;
@@ -156,10 +155,7 @@ public final class PartnerHandlers implements BindableService {
     return calls.read(
         location.replica(),
         view -> {
-          Mirror link = access.find(view);
-          if (!MirrorAccess.mayUse(caller, link)) {
-            throw RejectedException.notFound("No such mirror link");
-          }
+          Mirror link = access.findUsable(view);
           return new Found(
               location.replica(),
               access,

@@ -67,7 +67,7 @@ final class ImpersonationPolicy {
   private static Impersonation inLocalIds(Impersonation claim, User user, RootGroupSnapshot rows) {
     return rows.linkedAccount(false, user.uid())
         .map(it -> it.keys().getFirst().home())
-        .filter(home -> !home.equals(rows.cluster().orElseThrow().cluster()))
+        .filter(home -> !home.equals(rows.clusterId()))
         .map(
             home ->
                 new Impersonation(

@@ -71,7 +71,7 @@ public final class Statements {
     ByteString body =
         StatementBody.newBuilder()
             .setPurpose(purpose)
-            .setCluster(rows.cluster().orElseThrow().cluster())
+            .setCluster(rows.clusterId())
             .setNamespace(side.namespace())
             .setLinkId(side.link().id())
             .setIssuedMillis(mutations.nowMillis())
