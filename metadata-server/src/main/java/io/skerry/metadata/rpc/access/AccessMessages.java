@@ -11,7 +11,8 @@ import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.wire.AccountMessages;
 import java.util.regex.Pattern;
 
-/// Converts the accounts of an access document.
+/// Converts the accounts of an access document. Every stored account must pass the receiver's
+/// validation, or one partner could stop the exchange with another.
 final class AccessMessages {
   private static final int MAX_KEYS = 64;
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -21,7 +22,7 @@ final class AccessMessages {
   static CarriedAccountInfo message(CarriedAccount account) {
     return CarriedAccountInfo.newBuilder()
         .setId(account.id())
-        .addAllKeys(AccountMessages.messages(account.keys()))
+        .addAllKeys(AccountMessages.messages(account.keys().stream().limit(MAX_KEYS).toList()))
         .setName(account.origin().name())
         .setSite(account.origin().site())
         .setGid(account.gid())
@@ -63,7 +64,6 @@ final class AccessMessages {
                         && it.id() != 0
                         && CLUSTER_ID.matcher(it.home()).matches())
         && (site.isEmpty() || PartnerSite.isValidName(site))
-        && account.history().life() >= 0
         && account.history().ranges().stream().noneMatch(it -> it.contains(0));
   }
 }
