@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -397,6 +399,68 @@ class P5SharingTest {
     assertEquals(
         1, cli.run(List.of("share", "add", team + "/reports", "user:bob", "--read")).exitCode());
     assertEquals("edited", read(alice, team + "/inside"));
+  }
+
+  @Test
+  void membersCannotMoveFilesOutOfTheirOwnersReach() throws IOException {
+    String other = root + "/other";
+    admin.createDirectory(other, 0700);
+    admin.shares().add(other, "user:bob", WRITER, _ -> {});
+    share(team, WRITER);
+    String open = team + "/open";
+    String closed = team + "/closed";
+    bob.createDirectories(open + "/sub", 0755);
+    bob.createDirectories(closed + "/sub", 0755);
+    write(bob, closed + "/own", 0644);
+    bob.setMode(closed, 0700);
+    write(bob, team + "/draft", 0644);
+    bob.rename(team + "/draft", closed + "/draft", false);
+    write(alice, open + "/sub/notes", 0644);
+
+    List<Executable> moves =
+        List.of(
+            () -> bob.rename(team + "/plan", closed + "/sub/plan", false),
+            () -> bob.rename(team + "/plan", other + "/plan", false),
+            () -> bob.rename(open, closed + "/open", false),
+            () -> bob.createLink(closed + "/link", team + "/plan"),
+            () -> {
+              bob.delete(team + "/plan");
+              bob.trash().restore(bob.trash().list(team).iterator().next(), closed + "/plan");
+            });
+    for (Executable move : moves) {
+      assertEquals(
+          ErrorCode.CROSS_NAMESPACE, assertThrows(SkerryException.class, move).errorCode());
+    }
+  }
+
+  @Test
+  void membersCannotRestrictDirectoriesThatContainFilesOfOthers() throws IOException {
+    alice.shares().add(team, "group:bob", WRITER, _ -> {});
+    String open = team + "/open";
+    bob.createDirectories(open + "/sub", 0755);
+    write(admin, open + "/sub/notes", 0644);
+    bob.rename(team + "/plan", open + "/plan", false);
+
+    List<Executable> restrictions =
+        List.of(
+            () -> bob.setMode(open, 0700),
+            () -> bob.setMode(open + "/sub", 0700),
+            () -> {
+              var change = Map.entry(open, EntryAttributes.ofMode(0700));
+              for (SkerryException failure :
+                  bob.attributes().setAll(List.of(change)).getFirst().stream().toList()) {
+                throw failure;
+              }
+            });
+    for (Executable restriction : restrictions) {
+      assertEquals(
+          ErrorCode.NOT_PERMITTED, assertThrows(SkerryException.class, restriction).errorCode());
+    }
+    List<String> deny = List.of("--as", "bob", "setfacl", "-m", "user:alice:---", open);
+    assertTrue(cli.run(deny).err().contains("files of alice"));
+    cli.succeed("--as", "bob", "setfacl", "-m", "user:4242:---", open);
+    bob.setMode(open, 0750);
+    assertEquals(team + "/plan", read(alice, open + "/plan"));
   }
 
   @Test

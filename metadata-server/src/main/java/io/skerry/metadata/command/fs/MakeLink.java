@@ -57,7 +57,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     Inode linked = file.withLinks(file.links() + 1).withCtime(nowNanos);
     if (file.parent() != 0) {
       new MovedTree(state, caller, nowNanos)
-          .requireNoHardLinks(linked, new InodeId(file.parent()), slot.directory());
+          .requireLinkable(linked, new InodeId(file.parent()), slot.directory());
     }
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);

@@ -77,7 +77,7 @@ public record RestoreTrash(
       origin = origin.get().parent();
     }
     if (origin.isPresent()) {
-      tree.requireNoHardLinks(inode, origin.get().directory().id(), directory);
+      tree.requireLinkable(inode, origin.get().directory().id(), directory);
     }
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
     if (inode.isDirectory()) {

@@ -14,6 +14,7 @@ import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.LockoutCheck;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -50,12 +51,15 @@ public record SetAcl(
           ErrorCode.PERMISSION_DENIED, "only directories can have a default ACL");
     }
     Permissions.requireOwner(caller, inode);
+    var lockout = new LockoutCheck(state, caller);
+    LockoutCheck.Access before = lockout.access(inode);
     Acls acls = new Acls(state, inode.namespace());
     Inode changed =
         isDefault
             ? withDefault(acls, inode, acl)
             : Trash.withWatermark(
                 state, FileKeys.markExposedIfRestricted(inode, withAccess(acls, inode, acl)));
+    lockout.requireRestrictable(changed, before);
     state.put(changed.withCtime(nowNanos));
     return Outcome.done(inode.id().value());
   }

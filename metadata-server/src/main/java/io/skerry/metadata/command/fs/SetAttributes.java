@@ -14,6 +14,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.LockoutCheck;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -38,6 +39,10 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
             .withTimes(times(state, before));
     if (!change.isEmpty()) {
       boolean permissionsChanged = !ownership.equals(before.ownership());
+      if (permissionsChanged) {
+        var lockout = new LockoutCheck(state, caller);
+        lockout.requireRestrictable(after, lockout.access(before));
+      }
       state.put(
           (permissionsChanged ? Trash.withWatermark(state, after) : after).withCtime(nowNanos));
     }

@@ -10,6 +10,7 @@ import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.share.LockoutCheck;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -26,6 +27,9 @@ public record SetExactAttributes(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);
-    return Outcome.done(attributes.apply(state, caller, inode, nowNanos).id().value());
+    var lockout = new LockoutCheck(state, caller);
+    LockoutCheck.Access before = lockout.access(inode);
+    lockout.requireRestrictable(attributes.apply(state, caller, inode, nowNanos), before);
+    return Outcome.done(inode.id().value());
   }
 }

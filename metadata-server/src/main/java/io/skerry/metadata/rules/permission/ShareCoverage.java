@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// @param shares those that apply here, including any that are being removed
 /// @param owners the uids that own the directories of the active ones
 public record ShareCoverage(List<Share> all, List<Share> shares, List<Integer> owners) {
-  private static final int MAX_DEPTH = 8_192;
+  public static final int MAX_DEPTH = 8_192;
 
   /// Returns the coverage of a directory and its entries. Reads no directory if the namespace has
   /// no shares.
@@ -64,6 +64,11 @@ public record ShareCoverage(List<Share> all, List<Share> shares, List<Integer> o
 
   public List<Share.Grantee> grantees() {
     return shares.stream().filter(Share::isActive).map(Share::grantee).distinct().toList();
+  }
+
+  /// Returns the grantees and the owners of the shared directories.
+  public List<Share.Grantee> members() {
+    return Stream.concat(grantees().stream(), owners.stream().map(Share.Grantee::user)).toList();
   }
 
   /// Returns the highest role that the shares give a grantee.

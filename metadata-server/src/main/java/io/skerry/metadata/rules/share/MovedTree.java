@@ -48,7 +48,9 @@ public final class MovedTree {
     TreeOwnership.requireMayMove(state, caller, from.id(), to);
     ShareCoverage before = ShareCoverage.of(state, from.namespace(), from.id());
     ShareCoverage after = ShareCoverage.of(state, to.namespace(), to.id());
-    requireNoHardLinks(state.get(moved).orElseThrow(), before, after);
+    Inode root = state.get(moved).orElseThrow();
+    requireNoHardLinks(root, before, after);
+    new LockoutCheck(state, caller).requireMovable(root, from.id(), to);
     List<Share.Grantee> changed =
         Stream.concat(before.grantees().stream(), after.grantees().stream())
             .distinct()
@@ -58,7 +60,6 @@ public final class MovedTree {
     if (changed.isEmpty()) {
       return;
     }
-    Inode root = state.get(moved).orElseThrow();
     TreePage page = TreePage.read(state, caller, root, List.of(), MAX_ENTRIES + 1);
     if (page.entries().size() > MAX_ENTRIES) {
       throw new RejectedException(
@@ -72,16 +73,18 @@ public final class MovedTree {
   }
 
   /// Refuses to let a member take one name of a file out of a shared directory while another stays,
-  /// because later edits would remain readable after the member's removal.
+  /// because later edits would remain readable after the member's removal. Also applies the
+  /// [LockoutCheck].
   ///
   /// @param file the file that gets a name in `to`, or a tree that moves there
   /// @param from the directory that has or had it
-  public void requireNoHardLinks(Inode file, InodeId from, Inode to) throws RejectedException {
+  public void requireLinkable(Inode file, InodeId from, Inode to) throws RejectedException {
     if (caller.grants().hasShares()) {
       requireNoHardLinks(
           file,
           ShareCoverage.of(state, to.namespace(), from),
           ShareCoverage.of(state, to.namespace(), to.id()));
+      new LockoutCheck(state, caller).requireMovable(file, from, to);
     }
   }
 
