@@ -1,8 +1,6 @@
 package io.skerry.client.auth;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.skerry.proto.types.Sha256;
 import java.util.Locale;
 
 /// The code that `skerry login` shows, and that a user enters in the shared console.
@@ -22,12 +20,7 @@ public final class DeviceCode {
 
   /// Returns the code for a device's random secret, such as `7K2M-X09Q-4TDB`.
   public static String of(String secret) {
-    byte[] hash;
-    try {
-      hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    byte[] hash = Sha256.of(secret);
     StringBuilder code = new StringBuilder();
     for (int i = 0; i < LENGTH; i++) {
       code.append(i > 0 && i % GROUP_LENGTH == 0 ? "-" : "");
