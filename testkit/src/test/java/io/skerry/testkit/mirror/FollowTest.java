@@ -19,14 +19,13 @@ import io.skerry.client.Skerry;
 import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
-import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.client.config.TokenAccess;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
@@ -45,8 +44,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -61,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Users' clients reach the new primary of a mirror by themselves (ADR 0053).
 @Tag("e2e")
-@Requires(Feature.FUSE)
+@Requires({Feature.FUSE, Feature.ROOT})
 class FollowTest {
   private static TwoSites sites;
 
@@ -69,7 +66,7 @@ class FollowTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    sites = new TwoSites(directory);
+    sites = new TwoSites(directory, new ClusterSpec(3, 1, 1, "256m"));
   }
 
   @AfterAll
@@ -131,48 +128,54 @@ class FollowTest {
   void userWhomThePartnerDoesNotAcceptStaysWithTheReplica() throws Exception {
     Path link = mirror("late");
     TwoSites.at(sites.a(), link).switchover();
-    CliRun carol = new CliRun(home);
-    Duration ttl = TwoSites.TIMEOUT;
-    carol.succeed("join", sites.a().admin().cluster().invite("carol", List.of(), ttl).token());
-
+    CliRun carol = join("carol");
     carol.succeed("ls", "/late");
     String error = carol.run(List.of("mkdir", "/late/x")).err();
-    assertTrue(error.contains("Read-only"), error);
+    assertTrue(
+        error.contains("Read-only") && error.contains(FailoverClients.refusal("late")), error);
   }
 
   @Test
-  void devicesAndTokensSurviveTheLossOfTheirClusterAndNeverGoBack() throws Exception {
+  void clientsSurviveTheLossOfTheirClusterAndNeverGoBack() throws Exception {
     Path link = mirror("lost");
-    CliRun bob = new CliRun(home.resolve("bob"));
-    Duration ttl = Duration.ofHours(1);
-    bob.succeed("join", sites.a().admin().cluster().invite("bob", List.of(), ttl).token());
+    CliRun bob = join("bob");
     IdentityFiles off = IdentityFiles.in(sites.a().cluster().identity("alice"));
     Path offLocations = home.resolve("certificate.pem.locations");
-    String token = sites.a().admin().cluster().createAccessToken("bob", "", ttl).text();
     create(config("alice").withLocationFile(offLocations), "/lost/by-device");
-    create(tokenConfig(token), "/lost/by-token");
-    TwoSites.runOnce(link);
-
-    try (Skerry hard = Skerry.connect(config("alice").withHardRetries(_ -> {}));
+    try (var clients = new FailoverClients(sites, "lost", home);
+        Skerry hard = Skerry.connect(config("alice").withHardRetries(_ -> {}));
         Skerry soft = Skerry.connect(config("bob").withCallTimeout(Duration.ofSeconds(3)))) {
+      clients.prepare();
+      TwoSites.runOnce(link);
       assertTrue(hard.files().exists("/lost") && soft.files().exists("/lost"));
       sites.a().cluster().killAll();
-      assertFails(ErrorCode.UNAVAILABLE, () -> soft.files().stat("/lost"));
-      Future<?> waiting = inBackground(() -> hard.files().createDirectory("/lost/waited", 0755));
-
-      TwoSites.at(sites.b(), link).failover(false);
-      waiting.get(15, TimeUnit.SECONDS);
-      bob.succeed("mkdir", "/lost/by-command");
-      assertTrue(bob.succeed("user", "show", "bob").contains("bob"));
-      assertTrue(bob.succeed("ls", "/").contains("lost"));
-      create(tokenConfig(token), "/lost/by-token/later");
-      assertEquals(4, atB().list("/lost").toList().size());
-    } finally {
-      restart(sites.a().cluster());
+      try {
+        Future<?> waiting = inBackground(() -> hard.files().createDirectory("/lost/waited", 0755));
+        Future<?> timeout = inBackground(clients::assertRefusalDoesNotEndTheWait);
+        assertFails(ErrorCode.UNAVAILABLE, () -> soft.files().stat("/lost"));
+        timeout.get(1, TimeUnit.MINUTES);
+        sites.b().cluster().kill(sites.b().cluster().awaitLeader(0));
+        TwoSites.at(sites.b(), link).failover(false);
+        waiting.get(15, TimeUnit.SECONDS);
+        bob.succeed("mkdir", "/lost/by-command");
+        assertTrue(bob.succeed("user", "show", "bob").contains("bob"));
+        assertTrue(bob.succeed("ls", "/").contains("lost"));
+        clients.checkAfterFailover();
+        assertTrue(atB().exists("/lost/waited") && atB().exists("/lost/by-command"));
+      } finally {
+        restart(sites.a().cluster());
+      }
     }
     bob.succeed("mkdir", "/lost/a-is-back");
     assertTrue(atB().exists("/lost/a-is-back"));
     followTwoHops(expired(off), "lost");
+  }
+
+  private CliRun join(String user) throws SkerryException {
+    CliRun cli = new CliRun(home.resolve(user));
+    cli.succeed(
+        "join", sites.a().admin().cluster().invite(user, List.of(), TwoSites.TIMEOUT).token());
+    return cli;
   }
 
   /// @param off knows only the sites a and b, and a knows of no handover
@@ -248,11 +251,6 @@ class FollowTest {
 
   private static ClientConfig config(String user) {
     return sites.a().cluster().config(user, "");
-  }
-
-  private ClientConfig tokenConfig(String token) {
-    var environment = new ProcessEnvironment(Map.of(), home, home);
-    return TokenAccess.config("token", token, Optional.empty(), environment);
   }
 
   /// Creates a directory as a command would, with a new client.

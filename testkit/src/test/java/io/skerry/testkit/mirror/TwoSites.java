@@ -46,9 +46,15 @@ public final class TwoSites implements AutoCloseable {
   private record Running(MirrorService service, Thread thread) {}
 
   public TwoSites(Path directory) throws IOException {
+    this(directory, SINGLE);
+  }
+
+  /// Starts sites a and b with another topology.
+  public TwoSites(Path directory, ClusterSpec spec) throws IOException {
     this.directory = directory;
-    first = add("a", LocalCluster.start(SINGLE, Files.createDirectories(directory.resolve("a"))));
-    second = addEmptySite("b");
+    first = add("a", LocalCluster.start(spec, Files.createDirectories(directory.resolve("a"))));
+    second =
+        add("b", LocalCluster.startEmpty(spec, Files.createDirectories(directory.resolve("b"))));
   }
 
   public Site a() {

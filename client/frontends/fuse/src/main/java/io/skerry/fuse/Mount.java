@@ -21,6 +21,7 @@ import io.skerry.fuse.protocol.RequestHandler;
 import io.skerry.fuse.protocol.Statistics;
 import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +50,10 @@ public final class Mount implements AutoCloseable {
 
   private static final String HANDOVER_EFFECT =
       ", the mirror's new primary; locks have ended, and files that were open fail with ESTALE";
+
+  private static final String ADMINISTRATOR_WARNING =
+      "warning: an administrator's mount does not follow /%s to site %s in a failover; mount it"
+          + " as a user, with skerry user impersonate for allow_other";
 
   private final Skerry skerry;
   private final WriteBackCache writeBack;
@@ -105,6 +110,7 @@ public final class Mount implements AutoCloseable {
     if (mountPoint.isMounted()) {
       throw new IOException(dir + ": already mounted");
     }
+    warnIfUnableToFollow(skerry, root.path().split("/", -1)[1], log);
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
             ? CallerFileSystems.multiUser(skerry, found.site().files(), MountPoint.userId())
@@ -129,6 +135,19 @@ public final class Mount implements AutoCloseable {
       return mount;
     } finally {
       started.complete(Optional.empty());
+    }
+  }
+
+  private static void warnIfUnableToFollow(Skerry skerry, String namespace, Consumer<String> log) {
+    try {
+      if (skerry.cluster().whoAmI().role().equals(Optional.of(Role.ADMIN))) {
+        skerry.cluster().partners().locateNamespaces().namespaces().stream()
+            .filter(it -> it.namespace().equals(namespace))
+            .flatMap(it -> it.partners().stream())
+            .forEach(it -> log.accept(ADMINISTRATOR_WARNING.formatted(namespace, it.name())));
+      }
+    } catch (SkerryException e) {
+      // The mount works without this advice.
     }
   }
 

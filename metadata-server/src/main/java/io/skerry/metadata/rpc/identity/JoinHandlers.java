@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.identity;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RedeemToken;
+import io.skerry.metadata.command.mirror.NamespaceLocations;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
@@ -23,11 +24,14 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.rpc.EnrollReply;
 import io.skerry.proto.rpc.EnrollRequest;
+import io.skerry.proto.rpc.FindHandoversReply;
+import io.skerry.proto.rpc.FindHandoversRequest;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.rpc.MetadataServerInfo;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceLocation;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Sha256;
 import io.skerry.proto.wire.WireEnum;
@@ -90,6 +94,7 @@ public final class JoinHandlers implements BindableService {
         .unary(JoinServiceGrpc.getExchangeWorkloadMethod(), this::exchangeWorkload)
         .unary(JoinServiceGrpc.getExchangeDeviceMethod(), this::exchangeDevice)
         .unary(JoinServiceGrpc.getEnrollMethod(), this::enroll)
+        .unary(JoinServiceGrpc.getFindHandoversMethod(), this::findHandovers)
         .build();
   }
 
@@ -102,6 +107,18 @@ public final class JoinHandlers implements BindableService {
 
   private EnrollReply enroll(EnrollRequest request) {
     return limitFailures("Enroll", () -> enrollment.enroll(leadingRoot(), request));
+  }
+
+  private FindHandoversReply findHandovers(FindHandoversRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    var reply = FindHandoversReply.newBuilder();
+    for (GroupReplica replica : resolver.groups().data()) {
+      for (NamespaceLocation it : replica.readApplied(NamespaceLocations::of)) {
+        it.movedAt(request.getPrimariesOrDefault(it.namespace(), ""), servers.cluster())
+            .ifPresent(millis -> reply.putSinceMillis(it.namespace(), millis));
+      }
+    }
+    return reply.build();
   }
 
   private <T> T limitFailures(String method, Supplier<T> call) {

@@ -19,4 +19,13 @@ public record NamespaceLocation(
   public Optional<Handover> lastHandover() {
     return handovers.stream().reduce((first, second) -> second);
   }
+
+  /// Returns when the cluster `to` became the primary, if it still is and `from` was one before.
+  public Optional<Long> movedAt(String from, String to) {
+    return writable && handovers.stream().anyMatch(it -> it.from().equals(from))
+        ? Optional.of(handovers.get(handovers.size() - 1))
+            .filter(it -> it.to().equals(to))
+            .map(Handover::atMillis)
+        : Optional.empty();
+  }
 }

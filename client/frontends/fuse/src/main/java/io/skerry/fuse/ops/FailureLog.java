@@ -55,10 +55,17 @@ final class FailureLog {
   /// Logs a client library error unless its errno is self-explanatory.
   void logFailure(Operation operation, SkerryException failure) {
     Errno errno = ErrnoMapper.errno(failure.errorCode());
-    if (LOGGED_ERRNOS.contains(errno)) {
+    if (LOGGED_ERRNOS.contains(errno) || hasHiddenCause(failure)) {
       logRateLimited(
           lastFailed, failure.errorCode(), "failed, " + format(operation, errno, reason(failure)));
     }
+  }
+
+  /// EACCES does not reveal a refused credential, nor EROFS where a mirror's primary is.
+  private static boolean hasHiddenCause(SkerryException failure) {
+    ErrorCode code = failure.errorCode();
+    return code == ErrorCode.UNAUTHENTICATED
+        || (code == ErrorCode.READ_ONLY && !failure.reason().equals(code.text()));
   }
 
   /// Logs an error that is not returned to any application.

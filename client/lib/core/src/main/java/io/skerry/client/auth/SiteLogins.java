@@ -3,6 +3,7 @@ package io.skerry.client.auth;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.location.KnownLocations;
 import io.skerry.client.internal.location.LocationFile;
+import io.skerry.client.internal.location.PartnerRefusal;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.PartnerSite;
 import java.nio.file.Path;
@@ -58,11 +59,33 @@ public final class SiteLogins {
           failures.add(e);
         }
       }
-      if (failures.get(0).errorCode() != ErrorCode.UNAVAILABLE
-          || System.nanoTime() - start >= timeout.toNanos()
-          || Thread.currentThread().isInterrupted()) {
-        throw failures.get(0);
+      SkerryException first = failures.get(0);
+      if (first.errorCode() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+        throw first;
+      }
+      String note = "";
+      for (int i = 1; i < sites.size(); i++) {
+        note += explain(known, sites.get(i), failures.get(i));
+      }
+      if (System.nanoTime() - start >= timeout.toNanos()) {
+        throw first.withSuffix(note);
       }
     }
+  }
+
+  /// Returns what to append to the report of an outage.
+  ///
+  /// @throws SkerryException if the partner refuses, and is the primary of all namespaces
+  private static String explain(KnownLocations known, PartnerSite partner, SkerryException failure)
+      throws SkerryException {
+    Optional<PartnerRefusal> refusal =
+        failure.errorCode() == ErrorCode.UNAVAILABLE
+            ? Optional.empty()
+            : PartnerRefusal.ask(known, partner.cluster(), failure.reason(), List.of());
+    Optional<String> text = refusal.flatMap(it -> it.describe(known, ""));
+    if (text.isPresent() && refusal.orElseThrow().isFinal(known, "")) {
+      throw new SkerryException(failure.errorCode(), "", text.get(), failure);
+    }
+    return text.map(it -> ". Also, " + it).orElse("");
   }
 }

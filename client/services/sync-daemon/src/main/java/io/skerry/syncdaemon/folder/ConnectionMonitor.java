@@ -5,6 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -16,13 +17,14 @@ import java.util.function.BooleanSupplier;
 final class ConnectionMonitor implements Runnable {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final long TIMEOUT_SECONDS = 4;
+  private static final String UNREACHABLE = "the cluster does not respond";
 
   private final FileSystem files;
   private final String path;
   private final BooleanSupplier needed;
   private final Runnable onChange;
   private final CountDownLatch probed = new CountDownLatch(1);
-  private volatile boolean offline;
+  private volatile Optional<String> outage = Optional.empty();
 
   /// @param needed whether the connection is in use; an unused one is not probed
   ConnectionMonitor(FileSystem files, String path, BooleanSupplier needed, Runnable onChange) {
@@ -32,11 +34,12 @@ final class ConnectionMonitor implements Runnable {
     this.onChange = onChange;
   }
 
-  boolean isOffline() {
-    return offline;
+  /// Returns why the cluster is considered unreachable, if it is.
+  Optional<String> outage() {
+    return outage;
   }
 
-  /// Waits until [#isOffline] reflects a probe.
+  /// Waits until [#outage] reflects a probe.
   void awaitFirstProbe() {
     try {
       boolean _ = probed.await(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -52,7 +55,7 @@ final class ConnectionMonitor implements Runnable {
         probe();
         do {
           Thread.sleep(INTERVAL);
-        } while (!offline && !needed.getAsBoolean());
+        } while (outage.isEmpty() && !needed.getAsBoolean());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -66,23 +69,25 @@ final class ConnectionMonitor implements Runnable {
       try {
         request.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
-        setOffline(true);
+        setOutage(outage.or(() -> Optional.of(UNREACHABLE)));
         request.get(); // bounded by the client's timeout
       }
-      setOffline(false);
+      setOutage(Optional.empty());
     } catch (ExecutionException e) {
       // Any other error is a response, which a pass reports.
-      setOffline(
+      setOutage(
           e.getCause() instanceof SkerryException cause
-              && cause.errorCode() == ErrorCode.UNAVAILABLE);
+                  && cause.errorCode() == ErrorCode.UNAVAILABLE
+              ? Optional.of(cause.reason())
+              : Optional.empty());
     } finally {
       request.cancel(true);
     }
   }
 
-  private void setOffline(boolean value) {
-    if (offline != value) {
-      offline = value;
+  private void setOutage(Optional<String> value) {
+    if (!outage.equals(value)) {
+      outage = value;
       onChange.run();
     }
     probed.countDown();

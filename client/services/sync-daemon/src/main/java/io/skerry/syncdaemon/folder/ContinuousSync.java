@@ -23,7 +23,6 @@ import java.util.Set;
 /// Thread-safe.
 public final class ContinuousSync implements Closeable {
   private static final long LARGE_PASS_CHANGES = 10_000;
-  private static final String UNREACHABLE = "the cluster does not respond";
 
   /// Observes the passes and the status. Calls come from any thread and must return quickly.
   public interface Listener extends SyncListener, SyncLoop.Observer {}
@@ -94,7 +93,10 @@ public final class ContinuousSync implements Closeable {
 
   SyncStatus status() {
     SyncStatus status = loop.status();
-    return monitor.isOffline() ? status.withState(SyncStatus.State.OFFLINE, UNREACHABLE) : status;
+    return monitor
+        .outage()
+        .map(it -> status.withState(SyncStatus.State.OFFLINE, it))
+        .orElse(status);
   }
 
   private synchronized void publish() {
@@ -120,8 +122,9 @@ public final class ContinuousSync implements Closeable {
   private final class MonitoredFolder implements SyncLoop.Target {
     @Override
     public SyncReport sync(Scan scan) throws IOException {
-      if (monitor.isOffline()) {
-        throw new OfflineException(UNREACHABLE, null);
+      Optional<String> outage = monitor.outage();
+      if (outage.isPresent()) {
+        throw new OfflineException(outage.get(), null);
       }
       passRunning = true;
       try {

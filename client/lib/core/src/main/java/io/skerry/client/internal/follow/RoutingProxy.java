@@ -178,13 +178,22 @@ final class RoutingProxy implements InvocationHandler {
         return call(target.connection(), method, arguments);
       } catch (SkerryException e) {
         if (!shouldRepeat(scope, target, e)) {
-          throw e;
+          throw explain(scope, e);
         }
         if (CallScope.isBoundToCluster(list) && hasMoved(scope, target)) {
           throw moved(scope);
         }
       }
     }
+  }
+
+  /// A replica tells the caller to write to a primary that may not accept this client.
+  private SkerryException explain(String scope, SkerryException failure) {
+    return tracker
+        .refusal(scope)
+        .filter(it -> failure.errorCode() == ErrorCode.READ_ONLY && it.isFinal())
+        .map(it -> failure.withSuffix("; " + it.message()))
+        .orElse(failure);
   }
 
   private boolean hasMoved(String scope, Target target) {

@@ -4,6 +4,7 @@ import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.location.KnownLocations;
+import io.skerry.client.internal.location.PartnerRefusal;
 import io.skerry.client.internal.location.Route;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.RouteGuard;
@@ -13,6 +14,7 @@ import io.skerry.proto.rpc.LocateNamespacesRequest;
 import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +34,17 @@ final class Site implements RouteGuard {
 
   private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(10);
 
+  private static final String NOT_CARRIED =
+      "no mirror link has carried its credential for this namespace; ask an administrator of that"
+          + " site for a role and a new credential";
+
   private final String cluster;
   private final SiteTracker tracker;
   private final ReentrantLock contacting = new ReentrantLock();
 
   private volatile Optional<SiteConnection> connection = Optional.empty();
   private volatile Optional<SkerryException> failure = Optional.empty();
+  private volatile Optional<PartnerRefusal> refusal = Optional.empty();
   private volatile long askedNanos = longAgo();
   private volatile long respondedNanos = longAgo();
   private volatile long stalledNanos = longAgo();
@@ -78,6 +85,11 @@ final class Site implements RouteGuard {
     return failure.filter(it -> it.errorCode() != ErrorCode.UNAVAILABLE).isPresent();
   }
 
+  /// Returns the namespaces of other clusters for which this one does not accept the client.
+  Optional<PartnerRefusal> refusal() {
+    return refusal;
+  }
+
   boolean isSuspected() {
     return isWithin(SUSPICION, stalledNanos);
   }
@@ -109,6 +121,13 @@ final class Site implements RouteGuard {
             ? current.sinceMillis() == tenure
             : scope.isEmpty() && !cluster.equals(known.home()) && known.serves(cluster);
     return served ? Optional.empty() : Optional.of(SiteTracker.movedText(known, scope));
+  }
+
+  @Override
+  public Optional<Refusal> refusal(String scope) {
+    return tracker
+        .refusal(scope)
+        .map(it -> hasRespondedWithin(SILENCE) ? new Refusal(it.message(), false) : it);
   }
 
   @Override
@@ -149,7 +168,9 @@ final class Site implements RouteGuard {
         it -> {
           askedNanos = System.nanoTime();
           var request = LocateNamespacesRequest.getDefaultInstance();
-          tracker.learn(this, send(it, PartnerServiceGrpc.getLocateNamespacesMethod(), request));
+          var reply = send(it, PartnerServiceGrpc.getLocateNamespacesMethod(), request);
+          tracker.learn(this, reply);
+          refusal = PartnerRefusal.ask(tracker.known(), cluster, NOT_CARRIED, reply.getNamesList());
         });
   }
 
@@ -204,6 +225,10 @@ final class Site implements RouteGuard {
     } catch (SkerryException e) {
       if (!Thread.currentThread().isInterrupted()) {
         failure = Optional.of(e);
+        refusal =
+            isRefusing()
+                ? PartnerRefusal.ask(tracker.known(), cluster, e.reason(), List.of())
+                : Optional.empty();
       }
     } finally {
       contacting.unlock();

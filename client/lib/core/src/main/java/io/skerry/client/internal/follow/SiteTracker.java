@@ -10,6 +10,7 @@ import io.skerry.client.internal.location.KnownLocations.Tenure;
 import io.skerry.client.internal.location.LocationFile;
 import io.skerry.client.internal.location.Route;
 import io.skerry.client.internal.rpc.RouteGuard;
+import io.skerry.client.internal.rpc.RouteGuard.Refusal;
 import io.skerry.client.internal.time.Backoff;
 import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.client.internal.time.Timers;
@@ -19,6 +20,7 @@ import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.wire.PartnerMessages;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -238,6 +240,20 @@ final class SiteTracker implements AutoCloseable {
     }
   }
 
+  /// Returns the refusal of a partner that concerns a scope, preferably that of its primary.
+  Optional<Refusal> refusal(String scope) {
+    KnownLocations now = known;
+    return sites.values().stream()
+        .flatMap(it -> it.refusal().stream())
+        .flatMap(
+            it ->
+                it
+                    .describe(now, scope)
+                    .map(text -> new Refusal(text, it.isFinal(now, scope)))
+                    .stream())
+        .max(Comparator.comparing(Refusal::isFinal));
+  }
+
   private boolean isDisplaced(String scope) {
     Route route = known.routes().get(scope);
     return route != null && route.standing() == Route.Standing.DISPLACED;
@@ -308,6 +324,7 @@ final class SiteTracker implements AutoCloseable {
     while (!moved.getAsBoolean() && isDisplaced(namespace)) {
       if (deadline.isExpired()
           || Thread.currentThread().isInterrupted()
+          || refusal(namespace).filter(Refusal::isFinal).isPresent()
           || partners(site).stream().allMatch(it -> it.failure().isPresent())) {
         return false;
       }

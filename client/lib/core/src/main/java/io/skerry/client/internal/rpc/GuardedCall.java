@@ -1,5 +1,6 @@
 package io.skerry.client.internal.rpc;
 
+import io.skerry.client.internal.rpc.RouteGuard.Refusal;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
@@ -43,10 +44,19 @@ final class GuardedCall {
     return result;
   }
 
-  void onRetry() {
+  void onRetry(boolean mayHaveRun) throws CallFailedException {
     if (System.nanoTime() - startNanos >= STALL_NANOS) {
       guard.onStall();
+      Optional<Refusal> refusal = guard.refusal(call.scope()).filter(Refusal::isFinal);
+      if (refusal.isPresent()) {
+        throw failure(ErrorCode.UNAUTHENTICATED, refusal.get().message(), mayHaveRun);
+      }
     }
+  }
+
+  /// Returns a sentence to append to the report of an outage, or the empty string.
+  String refusalNote() {
+    return guard.refusal(call.scope()).map(it -> " Also, " + it.message() + '.').orElse("");
   }
 
   /// Returns the error to report.
@@ -61,15 +71,15 @@ final class GuardedCall {
   }
 
   private Optional<CallFailedException> moved(boolean mayHaveRun) {
-    return guard
-        .moved(call.scope(), tenure)
-        .map(
-            reason ->
-                call.mutation() && mayHaveRun
-                    ? new CallFailedException(
-                        ErrorCode.OUTCOME_UNKNOWN,
-                        reason + "; check there whether this change was applied",
-                        true)
-                    : new CallFailedException(ErrorCode.MOVED, reason, false));
+    return guard.moved(call.scope(), tenure).map(it -> failure(ErrorCode.MOVED, it, mayHaveRun));
+  }
+
+  private CallFailedException failure(ErrorCode code, String reason, boolean mayHaveRun) {
+    return call.mutation() && mayHaveRun
+        ? new CallFailedException(
+            ErrorCode.OUTCOME_UNKNOWN,
+            reason + "; check there whether this change was applied",
+            true)
+        : new CallFailedException(code, reason, false);
   }
 }

@@ -236,7 +236,8 @@ public final class MetadataRouter {
         throw guarded.onError(rejection(decision, mayHaveRun, call.mutation() && notDeduplicated));
       }
       requireRetryable(guarded, search, decision, mayHaveRun);
-      wait.onRetry(server + ": " + decision.code().reasonOrText(decision.message()));
+      String reason = decision.code().reasonOrText(decision.message());
+      wait.onRetry(server + ": " + reason + guarded.refusalNote());
       if (decision.leader().isPresent() && redirects < MAX_IMMEDIATE_REDIRECTS) {
         redirects++;
       } else {
@@ -255,9 +256,9 @@ public final class MetadataRouter {
       String message = decision.message() + " (tried " + search.triedServers() + ')';
       throw guarded.onError(new CallFailedException(decision.code(), message, mayHaveRun));
     }
-    guarded.onRetry();
+    guarded.onRetry(mayHaveRun);
     if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
-      throw timeoutFailure(call, search, mayHaveRun);
+      throw timeoutFailure(guarded, search, mayHaveRun);
     }
   }
 
@@ -379,10 +380,10 @@ public final class MetadataRouter {
   }
 
   private CallFailedException timeoutFailure(
-      RoutedCall<?, ?> call, LeaderSearch search, boolean mayHaveRun) {
+      GuardedCall guarded, LeaderSearch search, boolean mayHaveRun) {
     boolean interrupted = Thread.currentThread().isInterrupted();
-    String message = interrupted ? INTERRUPTED : explainTimeout(search);
-    boolean outcomeUnknown = call.mutation() && mayHaveRun;
+    String message = interrupted ? INTERRUPTED : explainTimeout(search) + guarded.refusalNote();
+    boolean outcomeUnknown = guarded.call().mutation() && mayHaveRun;
     return outcomeUnknown
         ? new CallFailedException(
             ErrorCode.OUTCOME_UNKNOWN,

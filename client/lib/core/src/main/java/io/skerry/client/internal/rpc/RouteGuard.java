@@ -17,6 +17,16 @@ public interface RouteGuard {
     return Optional.empty();
   }
 
+  /// Explains that a mirror partner does not accept the client.
+  ///
+  /// @param isFinal whether that partner is the primary, and this cluster does not respond
+  record Refusal(String message, boolean isFinal) {}
+
+  /// Returns the refusal that concerns a scope, if any.
+  default Optional<Refusal> refusal(String scope) {
+    return Optional.empty();
+  }
+
   /// Reports a result or a final error from a server. May block for a few seconds.
   default void onResponse(String scope) {}
 

@@ -2,6 +2,7 @@ package io.skerry.client.internal.location;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.location.KnownLocations.Tenure;
 import io.skerry.client.internal.location.Route.Standing;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -117,6 +119,28 @@ class KnownLocationsTest {
     known = known.withHomeSilent(true);
     assertEquals("b", known.accountCluster());
     assertEquals("a", known.tenure("local").cluster());
+  }
+
+  @Test
+  void refusalEndsTheWaitOnlyForWhatHasMovedSince() {
+    hear("a", data(true, List.of(), "b"), "local");
+    var moved = new PartnerRefusal("b", "revoked", Map.of("data", A_TO_B.atMillis()));
+    assertFalse(new PartnerRefusal("b", "revoked", Map.of("data", 0L)).isFinal(known, "data"));
+    assertTrue(moved.isFinal(known, "data"));
+    assertEquals(Optional.empty(), moved.describe(known, "local"));
+    assertFalse(moved.isFinal(known, "local") || moved.isFinal(known, ""));
+    hear("a", data(true, List.of(), "b"));
+    assertTrue(moved.isFinal(known, ""));
+    hear("a", data(true, List.of(A_TO_B, B_TO_A), "b"));
+    assertFalse(moved.isFinal(known, "data"));
+  }
+
+  @Test
+  void onlyTheCurrentPrimaryTellsOfAHandoverAndOnlyToClientsOfAFormerOne() {
+    assertEquals(Optional.of(20L), data(true, List.of(A_TO_B, B_TO_C)).movedAt("a", "c"));
+    assertEquals(Optional.empty(), data(true, List.of(A_TO_B, B_TO_C)).movedAt("a", "b"));
+    assertEquals(Optional.empty(), data(false, List.of(A_TO_B)).movedAt("a", "b"));
+    assertEquals(Optional.empty(), data(true, List.of(A_TO_B)).movedAt("", "b"));
   }
 
   @Test
