@@ -108,7 +108,9 @@ class MirrorPairingTest {
     assertRefused("is not empty", () -> pair(A, token, Mode.PUSH));
     admin.files().removeDirectory("/" + B + "/file");
     assertEquals(List.of(), links());
-    assertEquals(List.of(), LinkDirectory.list(root));
+    try (Stream<Path> directories = Files.list(root)) {
+      assertEquals(List.of(), directories.filter(LinkDirectory::exists).toList());
+    }
     assertEquals(List.of(B), identities().stream().map(MirrorIdentity::namespace).toList());
     assertFails(
         ErrorCode.TOKEN_REFUSED,

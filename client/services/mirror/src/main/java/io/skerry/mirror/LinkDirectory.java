@@ -12,7 +12,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -74,17 +73,6 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
   /// Returns whether the directory holds a link.
   public static boolean exists(Path path) {
     return Files.exists(path.resolve(DESCRIPTION));
-  }
-
-  /// Returns the links under `root`, ordered by name; none if it does not exist.
-  public static List<LinkDirectory> list(Path root) throws IOException {
-    List<LinkDirectory> links = new ArrayList<>();
-    for (Path path : PrivateFiles.list(root)) {
-      if (exists(path)) {
-        links.add(read(path));
-      }
-    }
-    return links;
   }
 
   /// Reads a link's description.

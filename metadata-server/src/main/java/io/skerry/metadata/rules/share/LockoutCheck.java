@@ -15,6 +15,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.PosixId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,8 +31,8 @@ public final class LockoutCheck {
   /// Stands for every member of a group grantee, because the members are not known here.
   private static final int GROUP_MEMBER = PosixId.INVALID;
 
-  private static final Access OPEN = new Access(new TreeMap<>());
-  private static final Access CLOSED = new Access(new TreeMap<>(Map.of(GROUP_MEMBER, false)));
+  private static final Access OPEN = new Access(Collections.emptyMap());
+  private static final Access CLOSED = new Access(Collections.singletonMap(GROUP_MEMBER, false));
 
   private final StateReader state;
   private final Caller caller;

@@ -6,7 +6,6 @@ import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.AccountTranslation;
 import java.util.ArrayList;
@@ -45,12 +44,8 @@ public record PosixMetadata(
 
   /// Returns the metadata of an entry. Sends requests only if it has ACLs or extended attributes.
   ///
+  /// @param path must be pinned to the entry
   /// @throws SkerryException STALE or NOT_FOUND if `status` no longer describes the entry
-  public static PosixMetadata read(FileSystem files, FileStatus status) throws SkerryException {
-    return read(files, status, PinnedPath.of(status));
-  }
-
-  /// Like [#read(FileSystem, FileStatus)], through a path that is pinned to the entry.
   public static PosixMetadata read(FileSystem files, FileStatus status, String path)
       throws SkerryException {
     Map<String, String> xattrs = new TreeMap<>();
