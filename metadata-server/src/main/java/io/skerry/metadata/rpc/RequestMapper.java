@@ -7,6 +7,7 @@ import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.Precondition;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.PreconditionInfo;
@@ -42,7 +43,9 @@ public final class RequestMapper {
 
   private RequestMapper() {}
 
-  public static FileTarget target(FileRef file, Namespace namespace) {
+  /// A superuser's path may have any length: users can exceed the limit by moving directories, and
+  /// a restore or failback must reach the result.
+  public static FileTarget target(FileRef file, Namespace namespace, Caller caller) {
     InodeId base = file.getBase() == 0 ? InodeId.ROOT : inode(file.getBase());
     List<Name> names = new ArrayList<>(file.getNamesCount());
     long bytes = 0;
@@ -50,7 +53,7 @@ public final class RequestMapper {
       Name name = name(text);
       names.add(name);
       bytes += name.bytes() + 1L;
-      if (bytes > MAX_PATH_BYTES) {
+      if (bytes > MAX_PATH_BYTES && !caller.superuser()) {
         throw new RpcException(
             ErrorCode.NAME_TOO_LONG, "path is longer than " + MAX_PATH_BYTES + " bytes");
       }

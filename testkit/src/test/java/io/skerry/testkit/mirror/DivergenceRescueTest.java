@@ -10,7 +10,9 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.SnapshotDiff;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.namespace.DivergenceRescue;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.support.Contents;
@@ -127,9 +129,7 @@ class DivergenceRescueTest extends TwoNamespaces {
 
     DivergenceRescue.Result result = merge();
     assertEquals(Set.of("both", "removed", "sparse"), result.copies().keySet());
-    assertEquals(
-        List.of("dir", "kept"),
-        result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
+    assertEquals(List.of("dir", "kept"), unapplied(result));
     assertEquals(
         "{both=from b, dir/=, dir/new=from b, equal=from a, kept=from b, private=from a,"
             + " sparse=from b}",
@@ -156,8 +156,7 @@ class DivergenceRescueTest extends TwoNamespaces {
 
     DivergenceRescue.Result result = merge();
     assertEquals(Map.of(), result.copies());
-    assertEquals(
-        List.of("public"), result.unapplied().stream().map(SnapshotDiff.Change::path).toList());
+    assertEquals(List.of("public"), unapplied(result));
     assertEquals(
         "{log.1/=, log.1/f=from b, log.1/g=from a, log/=, log/f=rotated, secret/=,"
             + " secret/sub/=, secret/sub/f=from b, y/=, y/f=from a}",
@@ -208,6 +207,102 @@ class DivergenceRescueTest extends TwoNamespaces {
       assertEquals("alice 700", show(TreePath.parent(copy)));
     }
     assertEquals(result, rescue(""));
+  }
+
+  @Test
+  void deepFilesAreMergedOrCopied() throws IOException {
+    String beyondFeed = "d/".repeat(513);
+    for (String root : List.of(a, b)) {
+      HostileTree.create(files, root + "tree");
+      files.createDirectories(root + beyondFeed, 0755);
+    }
+    putBoth();
+    put(a + beyondFeed + "new", "new", "alice", 0600);
+    String here = HostileTree.deepest(files, a + "tree");
+    String there = HostileTree.deepest(files, b + "tree");
+    edit(here + HostileTree.LONGEST_NAME, "from a");
+    edit(there + HostileTree.LONGEST_NAME, "from b");
+    files.delete(here + "loop");
+    put(here + "new", "new", "alice", 0600);
+    files.snapshots().create(first.namespace(), "last");
+
+    DivergenceRescue.Result result = rescue("common");
+    assertEquals(2, result.copies().size());
+    assertEquals(2, files.stat(b + result.copies().get("tree/link")).links());
+    assertEquals(3, files.list(there).toList().size());
+    assertEquals("alice 600 new", show(there + "new"));
+    assertEquals("alice 600 new", show(b + beyondFeed + "new"));
+  }
+
+  @Test
+  void hardLinksAreNoConflictsAndStayLinked() throws IOException {
+    for (String root : List.of(a, b)) {
+      for (String name : List.of("edited", "replaced", "deleted")) {
+        put(root + name, name, "alice", 0640);
+        for (int i = 0; i < 20; i++) {
+          files.createLink(root + name + i, root + name);
+        }
+      }
+    }
+    putBoth();
+    edit(a + "edited", "new");
+    put(a + "replaced", "new", "alice", 0640);
+    for (int i = 0; i < 20; i++) {
+      files.delete(a + "deleted" + i);
+    }
+
+    assertEquals(new DivergenceRescue.Result(Map.of(), List.of()), merge());
+    assertEquals("alice 640 new", show(b + "edited7"));
+    assertEquals(21, files.stat(b + "edited").links());
+    assertEquals("alice 640 replaced", show(b + "replaced7"));
+    assertEquals(1, files.stat(b + "deleted").links());
+  }
+
+  @Test
+  void invalidContentDoesNotStopTheMerge() throws IOException {
+    first = new MirrorSide(HostileTree.withInvalidContent(admin), first.namespace());
+    second = new MirrorSide(HostileTree.withInvalidContent(admin), second.namespace());
+    put(a + "omitted", "invalid", "alice", 0640);
+    putBoth("f");
+    files.delete(a + "omitted");
+    put(b + "omitted", "from b", "alice", 0640);
+    put(a + "f", "invalid", "alice", 0640);
+    put(a + "both", "invalid", "alice", 0640);
+    put(b + "both", "invalid", "alice", 0640);
+    put(a + "valid", "from a", "alice", 0640);
+
+    assertEquals(List.of("both", "f", "omitted"), unapplied(merge()));
+    assertEquals("{both=invalid, f=f, omitted=from b, valid=from a}", tree("").toString());
+  }
+
+  @Test
+  void occupiedConflictNamesAreSkipped() throws IOException {
+    put(a + "f", "from a", "alice", 0640);
+    put(b + "f", "from b", "alice", 0640);
+    files.snapshots().create(first.namespace(), "last");
+    String unique = "f" + files.stat(a + ".snapshots/last/f").versionId() + '/';
+    for (int i = 0; i < 120; i++) {
+      mkdir(b + ConflictName.of("f", "old", Digest.of((unique + i).getBytes(UTF_8))), "bob", 0);
+    }
+    assertEquals("alice 640 from a", show(b + rescue("").copies().get("f")));
+  }
+
+  @Test
+  void equalContentIsNoConflict() throws IOException {
+    putBoth("rewritten");
+    put(a + "rewritten", "rewritten", "alice", 0600);
+    put(a + "created", "same", "alice", 0640);
+    put(b + "created", "same", "bob", 0640);
+
+    for (DivergenceRescue.Result result : List.of(merge(), rescue(""))) {
+      assertEquals(Map.of(), result.copies());
+      assertEquals(List.of("created"), unapplied(result));
+    }
+    assertEquals("alice 600 rewritten", show(b + "rewritten"));
+  }
+
+  private static List<String> unapplied(DivergenceRescue.Result result) {
+    return result.unapplied().stream().map(SnapshotDiff.Change::path).toList();
   }
 
   @Test

@@ -12,15 +12,14 @@ import static io.skerry.testkit.mirror.TwoSites.TIMEOUT;
 import static io.skerry.testkit.mirror.TwoSites.runOnce;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileAttributes;
-import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.PosixUser;
-import io.skerry.client.Skerry;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.admin.ClusterAdmin;
@@ -34,22 +33,18 @@ import io.skerry.client.s3.WriteCondition;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FileType;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.sync.namespace.SnapshotReplicator;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -225,36 +220,27 @@ class MirroredPolicyClusterTest {
   }
 
   @Test
-  void nothingThatAUserWritesStopsTheRecoveryPoint() throws IOException {
+  void nothingThatAUserWritesStopsARoundOrARoleChange() throws IOException {
     Path link = sites.mirror("home");
     admin(paris).grantRole("home", "everybody", WRITER);
     admin(paris).updateNamespace("home", NamespaceSettings.of(QUOTA_BYTES, 500_000L));
-    FileSystem user = as(paris, "mallory");
-    String home = "/home/mallory/";
-    user.createDirectories(home + "d/".repeat(40), 0700);
+    FileSystem user = as(paris, "alice");
+    String home = "/home/alice/";
+    user.createDirectory("/home/.skerry-mirror-1", 0);
+    user.createDirectories(home + "d", 0700);
     files(paris).quotas().set(home, 450_000, 0);
     write(user, home + "big", "a".repeat(400_000));
     user.createLink(home + "d/link", home + "big");
-    for (String name :
-        List.of(
-            "/home/.skerry-mirror-1",
-            home + ".snapshots",
-            home + "@1",
-            home + "a\nb\\*",
-            home + "é".repeat(127))) {
-      user.createDirectory(name, 0);
-    }
+    HostileTree.create(user, home + "tree");
     for (int i = 0; i < 70; i++) {
       write(user, home + i, "");
       for (String name : List.of("user.a", "user.b")) {
         user.attributes().set(home + i, name, new byte[65_400], FileAttributes.SetMode.ANY);
       }
     }
-    write(user, home + "sparse", "");
-    user.extend(home + "sparse", 1L << 40);
-    user.createSpecial(home + "pipe", FileType.FIFO, 0, 0);
-    user.createSymbolicLink(home + "loop", "loop");
+    files(paris).snapshots().create("home", "copied");
     runOnce(link);
+    assertEquals(snapshots(paris, "home"), snapshots(lyon, "home"));
 
     // The replica needs space for both versions, and moves the directory out of its quota and back.
     user.truncate(home + "big", 0);
@@ -263,6 +249,28 @@ class MirroredPolicyClusterTest {
     runOnce(link);
     assertEquals("b".repeat(400_000), read(files(lyon), home + "big"));
     assertTrue(files(lyon).exists(home + "e/link"));
+    failOverAndBack(link, user, home);
+  }
+
+  private static void failOverAndBack(Path link, FileSystem user, String home) throws IOException {
+    // An incomplete round.
+    admin(lyon).mirrors().acquire("home", lyon.link("home").id());
+    files(lyon).rename(home + "tree", home + "held", false);
+    var _ = TwoSites.at(lyon, link).failover(false);
+    HostileTree.assertIntact(files(lyon), home + "tree");
+
+    // Both quotas are exceeded at the new primary.
+    files(lyon).quotas().set(home, 1, 0);
+    admin(lyon).updateNamespace("home", NamespaceSettings.of(QUOTA_BYTES, 1L));
+    write(user, home + "at-paris", "p".repeat(45_000));
+    write(user, "/home/outside", "o".repeat(45_000));
+    HostileTree.create(user, home + "new");
+    assertFalse(TwoSites.at(lyon, link).failback().complete());
+    assertFails(ErrorCode.QUOTA_EXCEEDED, () -> write(as(lyon, "alice"), home + "more", "x"));
+    String result = TwoSites.at(paris, link).failback().message();
+    assertTrue(result.contains("conflict copies: 0") && result.contains("new/pipe"), result);
+    HostileTree.assertIntact(files(paris), home + "new");
+    assertEquals(45_000, files(paris).stat(home + "at-paris").size());
   }
 
   @Test
@@ -343,7 +351,7 @@ class MirroredPolicyClusterTest {
             omitted.add(path);
           }
         };
-    var source = new MirrorSide(withInvalidContent(Skerry.class, paris.admin()), "from");
+    var source = new MirrorSide(HostileTree.withInvalidContent(paris.admin()), "from");
     try (var replicator =
         SnapshotReplicator.open(
             source, new MirrorSide(paris.admin(), "to"), directory.resolve("cache"), 0, listener)) {
@@ -357,28 +365,5 @@ class MirroredPolicyClusterTest {
       }
     }
     assertEquals(List.of("victim"), omitted);
-  }
-
-  /// Wraps a client so that files of seven bytes cannot be decrypted.
-  private static <T> T withInvalidContent(Class<T> type, Object real) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, args) -> {
-              if (real instanceof FileReader reader
-                  && reader.size() == 7
-                  && method.getName().equals("read")) {
-                throw SkerryException.of(ErrorCode.CHECKSUM_MISMATCH, "");
-              }
-              try {
-                Object result = method.invoke(real, args);
-                return result instanceof FileSystem || result instanceof FileReader
-                    ? withInvalidContent(method.getReturnType(), result)
-                    : result;
-              } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-              }
-            }));
   }
 }

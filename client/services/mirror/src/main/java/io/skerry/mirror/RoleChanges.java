@@ -22,6 +22,7 @@ final class RoleChanges {
   private static final Duration SHORT_ROUND = Duration.ofSeconds(1);
   private static final int MAX_CATCH_UP_ROUNDS = 10;
   private static final int MAX_LISTED = 50;
+  private static final int MAX_LINE_CHARS = 300;
 
   /// Runs a one-way round, as [Rounds#copy] does.
   interface Copier {
@@ -130,9 +131,17 @@ final class RoleChanges {
         + lines.size()
         + lines.stream()
             .limit(MAX_LISTED)
-            .map(line -> "\n  " + line.replace('\n', '?'))
+            .map(line -> "\n  " + abbreviate(line.replace('\n', '?')))
             .collect(Collectors.joining())
         + (lines.size() > MAX_LISTED ? "\n  ..." : "");
+  }
+
+  /// The summary has a limited length, which one path must not use up.
+  private static String abbreviate(String line) {
+    int half = MAX_LINE_CHARS / 2;
+    return line.length() <= MAX_LINE_CHARS
+        ? line
+        : line.substring(0, half) + "..." + line.substring(line.length() - half);
   }
 
   /// Stores the summary in the request, where it survives a crash. Returns the step's row.

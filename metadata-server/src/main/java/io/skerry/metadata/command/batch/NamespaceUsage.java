@@ -4,6 +4,7 @@ import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.gc.QuotaScanStep;
+import io.skerry.metadata.command.mirror.MirrorGuard;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -16,6 +17,7 @@ import io.skerry.metadata.rules.extent.Fragmentation;
 import io.skerry.metadata.rules.extent.Holes;
 import io.skerry.metadata.rules.inode.ChangeTimes;
 import io.skerry.metadata.rules.inode.StagedFiles;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Outcome;
@@ -34,6 +36,14 @@ final class NamespaceUsage {
   /// Maximum number of staged files evicted for one command.
   private static final int MAX_EVICTIONS = 16;
 
+  /// The limits that can reject a command.
+  enum Limits {
+    ALL,
+    /// Only that of a namespace's history, and no quotas.
+    HISTORY,
+    NONE
+  }
+
   private NamespaceUsage() {}
 
   /// Executes a command and accounts for its changes. Rejects it if it increases usage beyond a
@@ -42,11 +52,11 @@ final class NamespaceUsage {
   /// @param overlay receives the changes; the caller must discard it on rejection
   /// @param before the state before the command
   static Outcome apply(Command command, Overlay overlay, StateReader before) {
-    return apply(command, overlay, before, /* enforce= */ true);
+    return apply(command, overlay, before, Limits.ALL);
   }
 
-  /// @param enforce whether to enforce the quotas
-  static Outcome apply(Command command, Overlay overlay, StateReader before, boolean enforce) {
+  static Outcome apply(Command command, Overlay overlay, StateReader before, Limits limits) {
+    boolean enforce = limits == Limits.ALL;
     Outcome outcome = command.apply(overlay);
     if (!(outcome instanceof Outcome.Done)) {
       return outcome;
@@ -60,7 +70,9 @@ final class NamespaceUsage {
     }
     try {
       DirectoryUsage.apply(overlay, before, enforce && !(command instanceof QuotaScanStep));
-      if (command instanceof ClientCommand it && it.properties().space() == SpaceUse.USES) {
+      if (limits != Limits.NONE
+          && command instanceof ClientCommand it
+          && it.properties().space() == SpaceUse.USES) {
         VersionedDirectories.requireHistorySpace(overlay);
       }
     } catch (RejectedException e) {
@@ -145,13 +157,20 @@ final class NamespaceUsage {
 
   /// While a quota rejects a command, evicts staged files and then trash entries, and executes the
   /// command again. A mirror replica then exceeds the quota rather than fall behind: the primary
-  /// has enforced it, and a copy needs space for two versions of a file.
+  /// has enforced it, and a copy needs space for two versions of a file. A failback exceeds it
+  /// without evicting anything, because each side has enforced it for its own changes.
   ///
   /// @param rejected the rejected command's changes
   /// @param overlay receives the evictions and, if the command then succeeds, its changes
   /// @return the final outcome; with RETRY, the evictions in `overlay` must still be committed
   static Outcome reclaimAndRetry(
-      Command command, Outcome rejection, Overlay rejected, Overlay overlay) {
+      Command command, Outcome rejection, Overlay rejected, Overlay overlay, Caller caller) {
+    if (latestInode(rejected)
+        .filter(it -> MirrorGuard.isMerging(overlay, it.namespace(), caller))
+        .isPresent()) {
+      Overlay merged = new Overlay(overlay);
+      return keepIfDone(apply(command, merged, overlay, Limits.NONE), merged, overlay);
+    }
     Outcome outcome = rejection;
     Overlay attempt = rejected;
     for (int evicted = 0; exceedsQuota(outcome); evicted++) {
@@ -164,7 +183,7 @@ final class NamespaceUsage {
           return outcome;
         }
         attempt = new Overlay(overlay);
-        outcome = apply(command, attempt, overlay, /* enforce= */ false);
+        outcome = apply(command, attempt, overlay, Limits.HISTORY);
         break;
       }
       Overlay freed = new Overlay(overlay);
@@ -174,6 +193,10 @@ final class NamespaceUsage {
       attempt = new Overlay(overlay);
       outcome = apply(command, attempt, overlay);
     }
+    return keepIfDone(outcome, attempt, overlay);
+  }
+
+  private static Outcome keepIfDone(Outcome outcome, Overlay attempt, Overlay overlay) {
     if (outcome instanceof Outcome.Done) {
       overlay.merge(attempt);
     }

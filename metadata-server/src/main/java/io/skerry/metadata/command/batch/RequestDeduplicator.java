@@ -90,7 +90,7 @@ record RequestDeduplicator(
     if (outcome instanceof Outcome.Rejected) {
       Overlay discarded = overlay;
       overlay = new Overlay(batch);
-      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
+      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay, caller);
     }
     boolean retry = outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.RETRY;
     if (retry && overlay.size() == 0) {

@@ -75,7 +75,7 @@ final class SequenceExecution {
     if (outcome instanceof Outcome.Rejected) {
       Overlay discarded = overlay;
       overlay = new Overlay(changes);
-      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
+      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay, caller);
       work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
     }
     DentryChanges entries = CommandCompletion.apply(overlay, changes, caller, command);

@@ -70,7 +70,8 @@ final class TrashReclamation {
   /// @param overlay receives the changes to commit, whatever the outcome
   static Outcome retry(Command command, Outcome rejection, Overlay overlay) {
     Overlay attempt = new Overlay(overlay);
-    Outcome outcome = NamespaceUsage.apply(command, attempt, overlay, /* enforce= */ false);
+    Outcome outcome =
+        NamespaceUsage.apply(command, attempt, overlay, NamespaceUsage.Limits.HISTORY);
     Optional<Inode> latest = NamespaceUsage.latestInode(attempt);
     if (!(outcome instanceof Outcome.Done) || latest.isEmpty()) {
       return rejection;

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import java.util.List;
@@ -45,6 +46,14 @@ public final class MirrorGuard {
         state.put(link.withDirty(true));
       }
     }
+  }
+
+  /// Returns whether the caller is a service that merges a former primary's files.
+  public static boolean isMerging(StateReader state, int namespace, Caller caller) {
+    return caller.isMirror()
+        && state.mirrors(namespace).stream()
+            .anyMatch(
+                it -> MirrorAccess.mayUse(caller, it) && ServiceTransitions.isFailingBack(it));
   }
 
   private static void requireService(List<Mirror> links, Mirror.Fence fence, Effect effect)

@@ -31,7 +31,8 @@ final class SnapshotRules {
   /// Slots that users cannot take from the snapshots that precede a failover, failback or resync.
   static final int RESERVED_SNAPSHOTS = 16;
 
-  private static final List<String> SAFETY_PREFIXES = List.of("before-resync-", "before-failback-");
+  private static final List<String> SAFETY_PREFIXES =
+      List.of("before-resync-", "before-failback-", "before-merge-");
 
   private SnapshotRules() {}
 

@@ -132,7 +132,7 @@ public final class FeedHandlers implements BindableService {
   private Start start(WatchRequest request, RequestResolver.Location location) {
     Caller caller = resolver.caller(location);
     int namespace = location.namespace().id();
-    FileTarget target = RequestMapper.target(request.getFile(), location.namespace());
+    FileTarget target = RequestMapper.target(request.getFile(), location.namespace(), caller);
     return calls.read(
         location.replica(),
         view -> {

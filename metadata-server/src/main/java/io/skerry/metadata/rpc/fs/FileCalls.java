@@ -122,7 +122,7 @@ final class FileCalls {
 
   /// Converts a file reference, which is either a path or an open handle.
   private FileTarget target(FileRef file, RequestResolver.Location location, Caller caller) {
-    FileTarget target = RequestMapper.target(file, location.namespace());
+    FileTarget target = RequestMapper.target(file, location.namespace(), caller);
     if (file.getHandle().isEmpty()) {
       return target;
     }

@@ -93,7 +93,7 @@ public final class LinkHandlers implements BindableService {
         resolver.locateFiles(file.getNamespace(), Optional.of(Duration.ZERO), List.of());
     Caller caller = resolver.caller(location);
     Namespace namespace = location.namespace();
-    var query = new InspectLink(caller, namespace, RequestMapper.target(file, namespace));
+    var query = new InspectLink(caller, namespace, RequestMapper.target(file, namespace, caller));
     return new Approval(caller, calls.scan(location.replica(), query::execute), console);
   }
 

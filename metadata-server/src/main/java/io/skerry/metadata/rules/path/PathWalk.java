@@ -57,9 +57,9 @@ public final class PathWalk {
     return steps;
   }
 
-  /// Moving one deep tree into another exceeds [#MAX_DEPTH], and a mirror must copy the result.
+  /// Moving one deep tree into another exceeds [#MAX_DEPTH], and a mirror must reach the result.
   private int maxDepth() {
-    return caller.isMirror() ? Integer.MAX_VALUE : MAX_DEPTH;
+    return caller.superuser() ? Integer.MAX_VALUE : MAX_DEPTH;
   }
 
   /// A name in a directory, with its entry if it exists.

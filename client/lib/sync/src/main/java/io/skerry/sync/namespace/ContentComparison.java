@@ -33,6 +33,18 @@ record ContentComparison(FileReader first, FileReader second) {
     return true;
   }
 
+  /// Returns false also if a file cannot be decrypted.
+  boolean sameValidBytes() throws IOException {
+    try {
+      return sameBytes(new BandwidthLimiter(0));
+    } catch (SkerryException e) {
+      if (InvalidContentException.ofRead(e) instanceof InvalidContentException) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   private static byte[] read(InputStream in, int length) throws IOException {
     byte[] bytes = new byte[length];
     new DataInputStream(in).readFully(bytes);

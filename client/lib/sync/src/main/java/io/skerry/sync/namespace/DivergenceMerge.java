@@ -10,7 +10,6 @@ import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
-import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.ReplayLog;
@@ -22,6 +21,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +49,9 @@ final class DivergenceMerge {
 
   /// The paths at the new primary that stand for a file of the former one.
   private final Set<String> stored = ConcurrentHashMap.newKeySet();
+
+  /// By inode of the new primary. A change of one hard link would fail a concurrent one of another.
+  private final Map<Long, Object> locks = new ConcurrentHashMap<>();
 
   private final Parallel parallel = new Parallel(CONCURRENT_CHANGES);
 
@@ -103,12 +106,17 @@ final class DivergenceMerge {
     parallel.forEach(
         select(DivergenceRescue::needsSaving).stream().map(Change::path).distinct().toList(),
         path -> rescue.attempt(path, () -> save(path)));
-    for (Change change :
-        select(it -> it.kind() == Kind.CREATED && !DivergenceRescue.needsSaving(it))) {
+    for (Change change : select(DivergenceMerge::addsEntryWithoutData)) {
       createEmpty(change);
     }
     rescue.requireNoFailures();
     remove(removals.stream().filter(early.negate()).toList());
+  }
+
+  private static boolean addsEntryWithoutData(Change change) {
+    return change.type() == FileType.DIRECTORY
+        ? change.kind() == Kind.CREATED
+        : DivergenceRescue.isNewContent(change) && !DivergenceRescue.needsSaving(change);
   }
 
   private List<Change> select(Predicate<Change> test) {
@@ -204,21 +212,50 @@ final class DivergenceMerge {
     stored.add(place);
     Entry entry = target.stat(place);
     Optional<FileStatus> found = primary.find(place);
-    if ((found.isPresent() && old.hasSameData(file, primary, found.get()))
-        || base.hasSeen(place, old, file)) {
+    if (found.isPresent() && old.hasSameData(file, primary, found.get())) {
+      adoptAttributes(path, file, place, entry);
+      return;
+    } else if (base.hasSeen(place, old, file)) {
       return;
     }
     Optional<Attributes> attributes =
         found.isPresent() ? replacement(path, file, place, found.get()) : creation(path, file);
     try {
       if (attributes.isPresent() && entry.isAbsent() == found.isEmpty()) {
-        rescue.write(place, entry, file, attributes.get());
+        synchronized (lock(entry)) {
+          rescue.write(place, entry, file, attributes.get());
+        }
         return;
       }
     } catch (StaleEntryException e) {
       // A user has just changed it.
     }
     rescue.saveCopy(path, file);
+  }
+
+  /// Equal data is no conflict. If both sides have set attributes, the new primary's remain.
+  private void adoptAttributes(String path, FileStatus file, String place, Entry entry)
+      throws IOException {
+    Attributes wanted = old.attributes(file);
+    Optional<FileStatus> before = ancestor(path);
+    Attributes was =
+        before.isPresent() ? oldBase.tree().attributes(before.get()) : rescue.attributes(file);
+    boolean untouched = sameMetadata(entry.attributes(), was);
+    if (sameMetadata(entry.attributes(), wanted)
+        || (before.isPresent() ? sameMetadata(was, wanted) : untouched)) {
+      return;
+    }
+    if (!untouched || !apply(place, entry, new Operation.SetAttributes(wanted))) {
+      rescue.notApplied(Kind.MODIFIED, path, file);
+    }
+  }
+
+  /// Returns the file that had a name of the former primary in the snapshot.
+  private Optional<FileStatus> ancestor(String path) throws IOException {
+    Optional<String> earlier = mine.earlier(path);
+    return earlier.isEmpty()
+        ? Optional.empty()
+        : oldBase.tree().find(earlier.get()).filter(it -> !it.isDirectory());
   }
 
   /// Returns whether a synchronized folder has brought this version of the former primary's entry
@@ -230,20 +267,14 @@ final class DivergenceMerge {
 
   /// Returns empty if the file had this name in the snapshot, so that the new primary removed it.
   private Optional<Attributes> creation(String path, FileStatus file) throws IOException {
-    Optional<String> earlier = mine.earlier(path);
-    Optional<FileStatus> before =
-        earlier.isEmpty() ? Optional.empty() : oldBase.tree().find(earlier.get());
-    return before.filter(it -> !it.isDirectory()).isPresent()
-        ? Optional.empty()
-        : Optional.of(rescue.attributes(file));
+    return ancestor(path).isPresent() ? Optional.empty() : Optional.of(rescue.attributes(file));
   }
 
   /// Returns the attributes with which a file may replace what is in its place; empty in a
   /// conflict.
   private Optional<Attributes> replacement(
       String path, FileStatus file, String place, FileStatus found) throws IOException {
-    // Replacing one name would separate it from the others.
-    if (found.isDirectory() || found.links() > 1) {
+    if (found.isDirectory()) {
       return Optional.empty();
     }
     Optional<String> earlier = theirs.earlier(place).filter(superseded::contains);
@@ -305,11 +336,12 @@ final class DivergenceMerge {
     if (found.isEmpty()) {
       return;
     }
-    FileStatus before = base.tree().stat(earlier);
+    // The replica lacks a file that could not be decrypted.
+    Optional<FileStatus> before = base.tree().find(earlier);
     boolean unchanged =
-        before.isDirectory()
+        before.filter(FileStatus::isDirectory).isPresent()
             ? found.get().isDirectory()
-            : isUnchanged(before, found.get())
+            : (before.isPresent() && isUnchanged(before.get(), found.get()))
                 || isReplayed(path.get(), found.get())
                 || oldBase.hasSeen(mine.later(earlier).orElse(earlier), primary, found.get());
     if (!unchanged || !apply(path.get(), entry, new Operation.Delete())) {
@@ -319,14 +351,19 @@ final class DivergenceMerge {
 
   /// Returns false if the change was refused, for example because a directory is not empty.
   private boolean apply(String path, Entry expected, Operation.Action action) throws IOException {
-    if (target.apply(List.of(new Operation(path, expected, action))).get(0)
-        instanceof Outcome.Failed failed) {
-      if (failed.cause() instanceof OfflineException
-          || failed.cause() instanceof InterruptedIOException) {
-        throw failed.cause();
+    try {
+      synchronized (lock(expected)) {
+        rescue.apply(path, expected, action);
       }
+      return true;
+    } catch (OfflineException | InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
       return false;
     }
-    return true;
+  }
+
+  private Object lock(Entry entry) {
+    return entry.isAbsent() ? new Object() : locks.computeIfAbsent(entry.id(), id -> new Object());
   }
 }

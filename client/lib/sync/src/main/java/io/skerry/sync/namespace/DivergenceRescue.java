@@ -22,17 +22,21 @@ import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Brings what only a former primary wrote to the new primary, before a failback overwrites it.
@@ -44,7 +48,6 @@ import java.util.function.Function;
 /// files go into a conflict copy of the directory.
 public final class DivergenceRescue {
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final int MAX_NAMES = 100;
   private static final int OWNER = 0700;
 
   private final TreeView old;
@@ -56,6 +59,9 @@ public final class DivergenceRescue {
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   private final List<SnapshotDiff.Change> unapplied =
       Collections.synchronizedList(new ArrayList<>());
+
+  /// The copy of each file with several names, or 0. Each value is its own lock.
+  private final Map<LinkedFile, AtomicLong> linked = new ConcurrentHashMap<>();
 
   /// The destination of each old directory. Guarded by this.
   private final Map<String, String> directories = new HashMap<>(Map.of("", ""));
@@ -69,12 +75,14 @@ public final class DivergenceRescue {
   /// Whether the new root admits more users than the old one did.
   private volatile boolean widerRoot;
 
+  private record LinkedFile(long inode, Attributes attributes) {}
+
   /// What the former primary had changed.
   ///
   /// @param copies the conflict copy of each saved path, including those of earlier attempts;
   ///   sorted, and relative to the namespace
-  /// @param unapplied the deletions, renames, attribute changes and special files that were left
-  ///   out
+  /// @param unapplied the deletions, renames, attribute changes, special files and files that
+  ///   cannot be decrypted, which were left out
   public record Result(Map<String, String> copies, List<SnapshotDiff.Change> unapplied) {}
 
   private DivergenceRescue(TreeView old, TreeView primary, ClusterEndpoint target, String label) {
@@ -96,10 +104,11 @@ public final class DivergenceRescue {
       throws IOException {
     try (ClusterEndpoint target =
         ClusterEndpoint.exact(
-            primary.client(),
-            "/" + primary.namespace(),
-            primary.accounts(),
-            ClusterEndpoint.MergeInputs.REFUSED)) {
+                primary.client(),
+                "/" + primary.namespace(),
+                primary.accounts(),
+                ClusterEndpoint.MergeInputs.REFUSED)
+            .ofAnyDepth()) {
       var rescue =
           new DivergenceRescue(
               TreeView.of(old, Optional.of(last)), TreeView.live(primary), target, label);
@@ -142,11 +151,14 @@ public final class DivergenceRescue {
   }
 
   /// An atomic save can write its temporary file before the snapshot and rename it afterward.
+  static boolean isNewContent(SnapshotDiff.Change change) {
+    return change.dataChanged()
+        || change.kind() == SnapshotDiff.Kind.CREATED
+        || change.kind() == SnapshotDiff.Kind.RENAMED;
+  }
+
   static boolean needsSaving(SnapshotDiff.Change change) {
-    return hasData(change.type())
-        && (change.dataChanged()
-            || change.kind() == SnapshotDiff.Kind.CREATED
-            || change.kind() == SnapshotDiff.Kind.RENAMED);
+    return hasData(change.type()) && isNewContent(change);
   }
 
   TreeView old() {
@@ -161,6 +173,10 @@ public final class DivergenceRescue {
     unapplied.add(change);
   }
 
+  void notApplied(SnapshotDiff.Kind kind, String path, FileStatus status) {
+    notApplied(new SnapshotDiff.Change(kind, status.type(), path, Optional.empty(), false));
+  }
+
   private static boolean hasData(FileType type) {
     return type == FileType.REGULAR || type == FileType.SYMBOLIC_LINK;
   }
@@ -170,7 +186,7 @@ public final class DivergenceRescue {
       for (FileStatus entry : old.list(status)) {
         tasks.fork(() -> saveTree(TreePath.child(path, entry.name()), entry));
       }
-    } else if (hasData(status.type())) {
+    } else {
       save(path);
     }
   }
@@ -199,14 +215,38 @@ public final class DivergenceRescue {
         path,
         () -> {
           FileStatus file = old.stat(path);
-          if (!isSame(file, primary.find(path))) {
+          Optional<FileStatus> found = primary.find(path);
+          if (found.isPresent() && old.hasSameData(file, primary, found.get())) {
+            if (old.attributes(file).differsInAccess(primary.attributes(found.get()))
+                && attributes(file).differsInAccess(primary.attributes(found.get()))) {
+              notApplied(SnapshotDiff.Kind.MODIFIED, path, file);
+            }
+          } else if (hasData(file.type())) {
             saveCopy(path, file);
+          } else {
+            notApplied(SnapshotDiff.Kind.CREATED, path, file);
           }
         });
   }
 
+  /// Stores a conflict copy, unless an earlier attempt has. Anybody may have taken its name.
   void saveCopy(String path, FileStatus file) throws IOException {
-    copies.put(path, copy(path, file));
+    String beside = place(path);
+    for (int attempt = 0; !copies.containsKey(path); attempt++) {
+      String copy = conflictName(beside, path + file.versionId(), attempt);
+      Optional<FileStatus> found = primary.find(copy);
+      if (found.isEmpty()) {
+        write(copy, Entry.ABSENT, file, attributes(file));
+      }
+      if (found.isEmpty() || isCopy(found.get(), file)) {
+        copies.put(path, copy);
+      }
+    }
+  }
+
+  private boolean isCopy(FileStatus found, FileStatus file) throws IOException {
+    return primary.accounts().owner(found).equals(old.accounts().owner(file))
+        && old.hasSameData(file, primary, found);
   }
 
   /// Records the failure of one path, so that the others are still saved.
@@ -215,15 +255,11 @@ public final class DivergenceRescue {
       task.run();
     } catch (OfflineException | InterruptedIOException e) {
       throw e;
+    } catch (InvalidContentException e) {
+      notApplied(SnapshotDiff.Kind.MODIFIED, path, old.stat(path));
     } catch (IOException e) {
       failures.put(path, TreeView.describe(e, old, primary));
     }
-  }
-
-  private boolean isSame(FileStatus file, Optional<FileStatus> found) throws IOException {
-    return found.isPresent()
-        && primary.accounts().owner(found.get()).equals(old.accounts().owner(file))
-        && old.hasSameData(file, primary, found.get());
   }
 
   /// Returns where an old entry belongs at the new primary, and creates its directory if necessary.
@@ -231,34 +267,41 @@ public final class DivergenceRescue {
     return TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
   }
 
-  /// Returns the path of the copy.
-  private String copy(String path, FileStatus file) throws IOException {
-    String beside = place(path);
-    for (int attempt = 0; ; attempt++) {
-      String copy = conflictName(beside, path + file.versionId(), attempt);
-      Optional<FileStatus> found = primary.find(copy);
-      if (found.isEmpty()) {
-        write(copy, Entry.ABSENT, file, attributes(file));
-        return copy;
-      }
-      if (isSame(file, found)) {
-        return copy;
-      }
-    }
-  }
-
-  private String conflictName(String path, String unique, int attempt) throws IOException {
-    if (attempt == MAX_NAMES) {
-      throw new IOException("other entries occupy all names for a conflict copy of " + path);
-    }
+  private String conflictName(String path, String unique, int attempt) {
     return ConflictName.of(path, label, Digest.of((unique + "/" + attempt).getBytes(UTF_8)));
   }
 
+  /// Stores an old file. Its further names become hard links.
   void write(String copy, Entry expected, FileStatus file, Attributes attributes)
       throws IOException {
+    AtomicLong inode =
+        file.links() == 1
+            ? new AtomicLong()
+            : linked.computeIfAbsent(
+                new LinkedFile(file.inode(), attributes), unused -> new AtomicLong());
+    synchronized (inode) {
+      if (inode.get() == 0 || !link(copy, expected, inode.get())) {
+        inode.set(transfer(copy, expected, file, attributes).id());
+      }
+    }
+  }
+
+  /// Returns false if the first copy has been deleted, or belongs to another directory quota.
+  private boolean link(String path, Entry expected, long inode) throws IOException {
+    try {
+      target.link(path, expected, inode);
+      return true;
+    } catch (OfflineException | InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Entry transfer(String copy, Entry expected, FileStatus file, Attributes attributes)
+      throws IOException {
     if (file.isSymbolicLink()) {
-      create(copy, expected, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
-      return;
+      return apply(copy, expected, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
     }
     String tag = file.versionId() + "@" + file.ctime();
     byte[] buffer = new byte[(int) Math.min(file.size(), BUFFER_BYTES)];
@@ -273,7 +316,9 @@ public final class DivergenceRescue {
           }
         }
       }
-      sink.commit();
+      return sink.commit().entry();
+    } catch (SkerryException e) {
+      throw InvalidContentException.ofRead(e);
     }
   }
 
@@ -298,10 +343,19 @@ public final class DivergenceRescue {
 
   /// Returns the directory for the entries of an old one, creating it if necessary.
   synchronized String directory(String path) throws IOException {
-    String known = directories.get(path);
-    if (known != null) {
-      return known;
+    Deque<String> unknown = new ArrayDeque<>();
+    for (String at = path; !directories.containsKey(at); at = TreePath.parent(at)) {
+      unknown.push(at);
     }
+    for (String each : unknown) {
+      String destination = chooseDirectory(each);
+      directories.put(each, destination);
+      destinations.add(destination);
+    }
+    return Objects.requireNonNull(directories.get(path));
+  }
+
+  private String chooseDirectory(String path) throws IOException {
     String place = place(path);
     // Under another parent, it might admit other users.
     String original =
@@ -314,8 +368,6 @@ public final class DivergenceRescue {
     for (int attempt = 0; !provide(candidate, wanted); attempt++) {
       candidate = conflictName(original, path, attempt);
     }
-    directories.put(path, candidate);
-    destinations.add(candidate);
     return candidate;
   }
 
@@ -323,7 +375,7 @@ public final class DivergenceRescue {
   private boolean provide(String path, Attributes wanted) throws IOException {
     Entry found = target.stat(path);
     if (found.isAbsent()) {
-      create(path, Entry.ABSENT, new Operation.MakeDirectory(wanted));
+      apply(path, Entry.ABSENT, new Operation.MakeDirectory(wanted));
       return true;
     }
     return found.isDirectory()
@@ -337,10 +389,12 @@ public final class DivergenceRescue {
         && !AttributeMerge.includes(then, now);
   }
 
-  private void create(String path, Entry expected, Operation.Action action) throws IOException {
-    if (target.apply(List.of(new Operation(path, expected, action))).get(0)
-        instanceof Outcome.Failed failed) {
+  /// Returns the resulting entry.
+  Entry apply(String path, Entry expected, Operation.Action action) throws IOException {
+    Outcome outcome = target.apply(List.of(new Operation(path, expected, action))).get(0);
+    if (outcome instanceof Outcome.Failed failed) {
       throw failed.cause();
     }
+    return ((Outcome.Applied) outcome).entry();
   }
 }

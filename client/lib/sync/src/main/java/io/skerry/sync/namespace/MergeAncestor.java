@@ -6,7 +6,6 @@ import io.skerry.client.SnapshotStatus;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +36,7 @@ record MergeAncestor(TreeView tree, TreeView live, Instant taken) {
       if (version.size() == file.size() && version.time().isAfter(taken)) {
         try (FileReader one = live.files().versions().open(live.confined(path), version.id());
             FileReader two = other.open(file)) {
-          if (new ContentComparison(one, two).sameBytes(new BandwidthLimiter(0))) {
+          if (new ContentComparison(one, two).sameValidBytes()) {
             return true;
           }
         }

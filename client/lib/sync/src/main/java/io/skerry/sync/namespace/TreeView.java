@@ -13,7 +13,6 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -29,7 +28,8 @@ record TreeView(FileSystem files, String namespace, String root, AccountTranslat
     return snapshot.isPresent() ? live(side).at(snapshot.get()) : live(side);
   }
 
-  /// Returns whether this tree's entry has the same data as another tree's.
+  /// Returns whether this tree's entry has the same data as another tree's. Invalid content equals
+  /// nothing.
   boolean hasSameData(FileStatus file, TreeView tree, FileStatus other) throws IOException {
     if (other.type() != file.type() || other.size() != file.size()) {
       return false;
@@ -38,7 +38,7 @@ record TreeView(FileSystem files, String namespace, String root, AccountTranslat
     }
     try (FileReader one = open(file);
         FileReader two = tree.open(other)) {
-      return new ContentComparison(one, two).sameBytes(new BandwidthLimiter(0));
+      return new ContentComparison(one, two).sameValidBytes();
     }
   }
 

@@ -1,10 +1,13 @@
 package io.skerry.sync.internal.cluster;
 
 import io.skerry.client.ChangeFeed;
+import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.parallel.Parallel;
@@ -43,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterEndpoint implements Endpoint {
   private static final int CONCURRENT_OPERATIONS = 32;
 
+  /// The change feed omits deeper paths.
+  private static final int MAX_FEED_DEPTH = 512;
+
   /// A longer listing may span several requests.
   private static final int SINGLE_PAGE_ENTRIES = 2_000;
 
@@ -57,6 +63,7 @@ public final class ClusterEndpoint implements Endpoint {
   private volatile boolean closed;
   private volatile @Nullable ClusterTree bound;
   private volatile AccountTranslation accounts = AccountTranslation.NONE;
+  private volatile int maxDepth = MAX_FEED_DEPTH;
   private volatile boolean missingAsEmpty;
   private volatile boolean missing;
 
@@ -101,6 +108,12 @@ public final class ClusterEndpoint implements Endpoint {
     var endpoint = new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
     endpoint.accounts = accounts;
     return endpoint;
+  }
+
+  /// Admits paths whose changes the feed would not report, and returns this endpoint.
+  public ClusterEndpoint ofAnyDepth() {
+    maxDepth = Integer.MAX_VALUE;
+    return this;
   }
 
   /// Makes a missing root read as an empty tree, for a dry run, and returns this endpoint.
@@ -195,7 +208,8 @@ public final class ClusterEndpoint implements Endpoint {
       NamespaceSite site = handovers.site();
       try (ChangeFeed feed = site.files().watch(root)) {
         var found =
-            new ClusterTree(site.files(), root, feed.root(), feed.user(), exact, accounts, seen);
+            new ClusterTree(
+                site.files(), root, feed.root(), feed.user(), exact, maxDepth, accounts, seen);
         if (!found.equals(bound) && !site.files().stat(found.confine(root)).isDirectory()) {
           throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
         }
@@ -424,6 +438,23 @@ public final class ClusterEndpoint implements Endpoint {
   public Sink create(String path, Entry expected, Attributes attributes, String tag)
       throws IOException {
     return new ClusterSink(tree(), path, expected, attributes, tag);
+  }
+
+  /// Makes a path another name of a file, replacing the expected entry. Requires an exact endpoint.
+  public void link(String path, Entry expected, long inode) throws IOException {
+    ClusterTree tree = tree();
+    try {
+      String file = InodePath.of(root, inode);
+      NewEntry link =
+          expected.isAbsent()
+              ? NewEntry.hardLink(tree.resolveNew(path), file)
+              : NewEntry.hardLink(tree.ifUnchanged(tree.require(path, expected)), file).replacing();
+      if (tree.files().createAll(List.of(link)).get(0) instanceof CreateOutcome.Failed failed) {
+        throw failed.failure();
+      }
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
   }
 
   @Override

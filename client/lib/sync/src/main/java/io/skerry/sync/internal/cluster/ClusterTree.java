@@ -42,12 +42,10 @@ record ClusterTree(
     ChangeFeed.Root identity,
     PosixUser user,
     boolean isExact,
+    int maxDepth,
     AccountTranslation accounts,
     Observations seen) {
   static final int PERMISSIONS = 0777;
-
-  /// The change feed omits deeper paths.
-  private static final int MAX_DEPTH = 512;
 
   /// The change feed omits further names of a file.
   private static final int MAX_LINKS = 1_000;
@@ -85,8 +83,8 @@ record ClusterTree(
     if (names.length > 1 && names[1].equals(".snapshots")) {
       return Optional.of("the name .snapshots is reserved in the root of a namespace");
     }
-    if (names.length - 1 > MAX_DEPTH) {
-      return Optional.of("nested more than " + MAX_DEPTH + " directories deep");
+    if (names.length - 1 > maxDepth) {
+      return Optional.of("nested more than " + maxDepth + " directories deep");
     }
     for (String name : names) {
       Optional<ErrorCode> error = Name.validate(name);
