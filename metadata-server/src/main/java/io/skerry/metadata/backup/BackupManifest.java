@@ -2,8 +2,10 @@ package io.skerry.metadata.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.metadata.state.LogPosition;
 import io.skerry.store.StoreKeys.BackupKey;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,11 +14,15 @@ import java.util.regex.Pattern;
 /// objects that it names are.
 ///
 /// @param createdMillis as in the [BackupHeader]
+/// @param position the state of the root group in the backup
 /// @param attempt distinguishes these objects from those of failed attempts at the same backup
 /// @param objects the number of objects that hold the metadata
-public record BackupManifest(BackupKey key, long createdMillis, String attempt, int objects) {
+public record BackupManifest(
+    BackupKey key, long createdMillis, LogPosition position, String attempt, int objects) {
   private static final Pattern TEXT =
-      Pattern.compile("created=(\\d{1,18})\nattempt=([0-9a-f]{16})\nobjects=(\\d{1,9})\n");
+      Pattern.compile(
+          "created=(\\d{1,18})\ntimeline=([0-9a-f]{16})\nindex=(\\d{1,18})\n"
+              + "attempt=([0-9a-f]{16})\nobjects=(\\d{1,9})\n");
 
   /// @throws IOException if the manifest is corrupt
   static BackupManifest decode(BackupKey key, byte[] bytes) throws IOException {
@@ -25,11 +31,23 @@ public record BackupManifest(BackupKey key, long createdMillis, String attempt, 
       throw new InvalidBackupException(Long.toString(key.id()), "its manifest is corrupt");
     }
     return new BackupManifest(
-        key, Long.parseLong(fields.group(1)), fields.group(2), Integer.parseInt(fields.group(3)));
+        key,
+        Long.parseLong(fields.group(1)),
+        new LogPosition(
+            HexFormat.fromHexDigitsToLong(fields.group(2)), Long.parseLong(fields.group(3))),
+        fields.group(4),
+        Integer.parseInt(fields.group(5)));
   }
 
   byte[] encode() {
-    return ("created=" + createdMillis + "\nattempt=" + attempt + "\nobjects=" + objects + "\n")
+    return String.format(
+            Locale.ROOT,
+            "created=%d\ntimeline=%016x\nindex=%d\nattempt=%s\nobjects=%d\n",
+            createdMillis,
+            position.timeline(),
+            position.index(),
+            attempt,
+            objects)
         .getBytes(UTF_8);
   }
 
@@ -44,6 +62,6 @@ public record BackupManifest(BackupKey key, long createdMillis, String attempt, 
   }
 
   BackupManifest withNextObject() {
-    return new BackupManifest(key, createdMillis, attempt, objects + 1);
+    return new BackupManifest(key, createdMillis, position, attempt, objects + 1);
   }
 }

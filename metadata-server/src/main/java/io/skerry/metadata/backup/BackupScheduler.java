@@ -146,10 +146,12 @@ public final class BackupScheduler {
         .log("scheduled backup complete");
   }
 
-  /// Deletes obsolete files if the list of backups has changed.
+  /// Deletes obsolete files if the list of backups has changed. After a rollback, they may be newer
+  /// than the metadata.
   public void prune() throws IOException {
     State state = state();
-    if (!pruned.equals(Optional.of(state))) {
+    if (!pruned.equals(Optional.of(state))
+        && !root.readApplied(view -> view.rollback().pausesGarbageCollection())) {
       directory.prune(state.backups(), state.lastId());
       pruned = Optional.of(state);
     }

@@ -21,10 +21,6 @@ import java.util.List;
 /// (ADR 0026). In a regular backup the root group is the newest and contains everything the data
 /// groups reference. After quorum loss it may lag behind and must be updated from them.
 public final class RecoveredRows {
-  /// Number of uids and gids to skip. Files may belong to accounts that the recovered root group
-  /// lacks, and their IDs must not be reused.
-  private static final int ACCOUNTS_GAP = 100;
-
   private RecoveredRows() {}
 
   /// Copies into the root group the rows that data groups imported from a newer cluster map.
@@ -44,8 +40,6 @@ public final class RecoveredRows {
       }
       group.scan(Namespace.all(), Integer.MAX_VALUE).forEach(newer -> mergeNamespace(root, newer));
     }
-    root.add(Counter.Kind.UID, 0, ACCOUNTS_GAP);
-    root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
   }
 
   /// Completes the deletions of namespaces that only data groups have recorded. Call after

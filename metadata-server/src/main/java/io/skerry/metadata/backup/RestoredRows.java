@@ -39,7 +39,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   /// Exceeds the number of IDs that can be issued between a backup and the loss of the cluster.
   static final long GAP = 1L << 32;
 
-  /// Smaller gap for placement group and backup IDs, which are shown to operators.
+  /// Smaller gap for the IDs that are shown to operators.
   static final int SMALL_GAP = 1_000;
 
   private static final String NO_PRINCIPAL = "";
@@ -159,10 +159,10 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
     return switch (kind) {
       case INODE, FILE_KEY, SESSION, FENCE, GENERATION, OBJECT_VERSION, MULTIPART_UPLOAD -> GAP;
       case SNAPSHOT_VIEW -> InodeId.MAX_SNAPSHOT_VIEW / 16; // views wrap around
-      case PLACEMENT_GROUP, BACKUP -> SMALL_GAP;
-      // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining
-      // counters describe current state.
-      case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
+      case PLACEMENT_GROUP, BACKUP, UID, GID, NAMESPACE -> SMALL_GAP;
+      // Chunk IDs and feed cursors include the incarnation, and the remaining counters describe
+      // current state.
+      case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, DETACHED, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
       case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES, STORE_ROLLBACK -> 0;

@@ -1,6 +1,7 @@
 package io.skerry.metadata.backup;
 
 import io.skerry.metadata.command.backup.RecordBackupCheck;
+import io.skerry.metadata.command.rollback.RecordLostBackup;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
@@ -12,26 +13,30 @@ import io.skerry.store.StoreKeys.BackupKey;
 import io.skerry.store.StoreRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes the metadata objects of released backups from the external stores, and notices retained
-/// backups that have vanished. Runs on the root group leader. Packs are deleted by their data
-/// groups. Not thread-safe.
+/// backups that have vanished, and those that a rollback has made unknown. Runs on the root group
+/// leader. Packs are deleted by their data groups. Not thread-safe.
 final class StoreBackupPruner {
   private static final Logger LOG = LoggerFactory.getLogger(StoreBackupPruner.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
   private static final Duration INTERVAL = Duration.ofMinutes(5);
+  private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(5);
 
   private final GroupReplica root;
   private final StoreRegistry stores;
+  private final InstantSource clock;
   private final Map<Integer, Attempt> attempts = new HashMap<>();
 
   private record Attempt(Retained retained, long term, boolean succeeded, long atNanos) {}
@@ -39,12 +44,14 @@ final class StoreBackupPruner {
   /// The backups of one store. The components may be stale if they come from the same state.
   ///
   /// @param lastId the highest backup ID issued
-  record Retained(ClusterIdentity cluster, List<Backup> backups, long lastId) {
+  /// @param paused whether a rollback has not been acknowledged yet
+  record Retained(ClusterIdentity cluster, List<Backup> backups, long lastId, boolean paused) {
     static Retained in(StateReader root, int store) {
       return new Retained(
           root.clusterIdentity(),
           root.scanAll(Backup.all()).stream().filter(it -> it.store() == store).toList(),
-          root.counter(Counter.Kind.BACKUP, 0));
+          root.counter(Counter.Kind.BACKUP, 0),
+          root.rollback().pausesGarbageCollection());
     }
 
     /// The backups of earlier incarnations are obsolete only once a restore has been finalized.
@@ -54,7 +61,7 @@ final class StoreBackupPruner {
               ? key.id() <= lastId
               : key.incarnation() < cluster.incarnation()
                   && cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
-      return ours && backups.stream().map(StoredBackups::keyOf).noneMatch(key::equals);
+      return ours && !paused && backups.stream().map(StoredBackups::keyOf).noneMatch(key::equals);
     }
 
     Set<BackupKey> complete() {
@@ -65,9 +72,10 @@ final class StoreBackupPruner {
     }
   }
 
-  StoreBackupPruner(GroupReplica root, StoreRegistry stores) {
+  StoreBackupPruner(GroupReplica root, StoreRegistry stores, InstantSource clock) {
     this.root = root;
     this.stores = stores;
+    this.clock = clock;
   }
 
   /// Prunes the stores whose list of backups has changed, or was last checked long ago.
@@ -112,12 +120,49 @@ final class StoreBackupPruner {
           ServiceCommands.submit(root, new RecordBackupCheck(backup.id(), /* damaged= */ true));
         }
       }
-      stored.prune(retained::isObsolete, retained.complete());
+      if (!recordLostBackups(store.id(), stored, present)) {
+        stored.prune(retained::isObsolete, retained.complete());
+      }
       return true;
     } catch (IOException e) {
       // The registry logs and reports the failures of a store.
       LOG.atDebug().setCause(e).addKeyValue("store", store.name()).log("backups were not pruned");
       return false;
     }
+  }
+
+  /// Records a rollback if a store has backups of a history that this cluster has lost, so that
+  /// they are neither pruned nor replaced. An unfinished backup with the ID of one of them is
+  /// released.
+  ///
+  /// @param present the backups in the store
+  /// @return whether anything was recorded
+  boolean recordLostBackups(int store, StoredBackups stored, List<BackupKey> present)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    Retained retained = root.readApplied(view -> Retained.in(view, store));
+    boolean recorded = false;
+    for (BackupKey key : present.reversed()) {
+      if (key.incarnation() == retained.cluster().incarnation()
+          && !retained.complete().contains(key)) {
+        try {
+          recorded |= recordIfLost(store, stored.manifest(key));
+        } catch (InvalidBackupException e) {
+          LOG.atDebug().setCause(e).log("a backup that cannot be restored is not protected");
+        }
+      }
+    }
+    return recorded;
+  }
+
+  private boolean recordIfLost(int store, BackupManifest manifest)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    var command =
+        new RecordLostBackup(clock.millis(), store, manifest.key().id(), manifest.createdMillis());
+    if (root.includes(manifest.position()).get(QUORUM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        || !root.readApplied(command::isNew)) {
+      return false;
+    }
+    ServiceCommands.submit(root, command);
+    return true;
   }
 }

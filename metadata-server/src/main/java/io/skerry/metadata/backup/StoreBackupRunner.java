@@ -68,7 +68,7 @@ public final class StoreBackupRunner {
     this.source = source;
     this.obstacles = obstacles;
     this.clock = clock;
-    this.pruner = new StoreBackupPruner(groups.root(), stores);
+    this.pruner = new StoreBackupPruner(groups.root(), stores, clock);
   }
 
   /// Returns the chunks of all data groups that a store lacks.
@@ -142,8 +142,10 @@ public final class StoreBackupRunner {
           for (GroupReplica group : groups.data()) {
             requirePacks(group, backup.store(), new ListedPacks(target));
           }
+          StoredBackups stored = new StoredBackups(target);
+          pruner.recordLostBackups(backup.store(), stored, stored.list());
           setPhase(backup.id(), Backup.Phase.SCANNING);
-          scan(backup.id(), new StoredBackups(target), state);
+          scan(backup.id(), stored, state);
         }
       }
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {

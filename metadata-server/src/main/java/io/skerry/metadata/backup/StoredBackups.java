@@ -2,6 +2,7 @@ package io.skerry.metadata.backup;
 
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.state.LogPosition;
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectSummary;
 import io.skerry.store.StoreException;
@@ -86,6 +87,7 @@ public final class StoredBackups {
 
   /// Writes a backup, unless an earlier attempt has already written all of it.
   ///
+  /// @param scan starts with the root group
   /// @param isWanted checked before each object; if false, the call fails
   void write(BackupScan scan, BooleanSupplier isWanted) throws IOException {
     BackupKey key = keyOf(scan.header());
@@ -97,7 +99,8 @@ public final class StoredBackups {
       store.delete(key.manifest()); // it predates the latest request for this backup
     }
     String attempt = HexFormat.of().toHexDigits(RANDOM.nextLong());
-    BackupManifest manifest = new BackupManifest(key, created, attempt, 0);
+    LogPosition position = LogPosition.of(scan.sources().getFirst().rows());
+    BackupManifest manifest = new BackupManifest(key, created, position, attempt, 0);
     try {
       while (!scan.isFinished()) {
         manifest = manifest.withNextObject();

@@ -158,7 +158,7 @@ public final class RootGroupSnapshot {
         List.copyOf(macRotation.phase() == MacRotation.Phase.DISTRIBUTING ? macs.reversed() : macs);
     retiredKeys = List.copyOf(all(state, RetiredKey.all()));
     masterKey = state.get(ActiveMasterKey.singletonKey());
-    rollback = state.get(Rollback.singletonKey()).orElse(Rollback.NONE);
+    rollback = state.rollback();
     pauses = List.copyOf(all(state, JobPause.all()));
     caKey = all(state, Secret.of(Secret.Kind.CA_KEY)).stream().findFirst();
     caCertificate = all(state, Secret.of(Secret.Kind.CA_CERTIFICATE)).stream().findFirst();

@@ -30,8 +30,7 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
       }
       long storeMillis = replica.readApplied(view -> view.counter(Counter.Kind.STORE_ROLLBACK, 0));
       if (storeMillis > 0) {
-        record(
-            "an external store has packs of lost changes, and may have newer backups", storeMillis);
+        record("an external store has packs of lost changes", storeMillis);
       }
     }
   }
@@ -39,7 +38,8 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
   private void record(String evidence, long provedMillis)
       throws InterruptedException, ExecutionException, TimeoutException {
     var command =
-        new RecordRollback(clock.millis(), evidence, provedMillis, RecentRevocations.NONE);
+        new RecordRollback(
+            clock.millis(), evidence, provedMillis, RecentRevocations.NONE, List.of());
     if (groups.root().readApplied(command::isNew)) {
       ServiceCommands.submit(groups.root(), command);
     }

@@ -20,6 +20,7 @@ import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.rollback.PeerHistories;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.raft.transport.TransportOptions;
+import io.skerry.metadata.state.LogPosition;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.NativeLibrary;
@@ -352,6 +353,21 @@ public final class GroupReplica implements AutoCloseable {
   /// Returns a linearizable view that is confirmed by a quorum and does not depend on clocks.
   public CompletableFuture<View> confirmedView() {
     return viewAfterBarrier(/* leaderTerm= */ 0);
+  }
+
+  /// Returns whether the group's history includes a state. Asks a quorum only if this replica lacks
+  /// it, since it may lag.
+  public CompletableFuture<Boolean> includes(LogPosition position) {
+    if (readApplied(position::isIncludedIn)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return confirmedView()
+        .thenApply(
+            view -> {
+              try (view) {
+                return position.isIncludedIn(view);
+              }
+            });
   }
 
   /// Returns a view of the local state, which may be stale. The caller closes the view.

@@ -217,7 +217,7 @@ public final class Overlay implements StateReader {
     long last = counter(kind, scope);
     long floor =
         switch (kind) {
-          case INODE, GENERATION -> idClock();
+          case INODE, FILE_KEY, GENERATION -> idClock();
           case SESSION -> last - last % Counter.SESSION_ID_RANGE + idClock();
           case CHUNK, FENCE, OBJECT_VERSION, MULTIPART_UPLOAD -> idClock() * IDS_PER_TICK;
           default -> 0;

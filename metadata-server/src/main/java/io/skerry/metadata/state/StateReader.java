@@ -10,6 +10,8 @@ import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.rollback.RecentRevocations;
+import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.proto.types.ChunkDigest;
@@ -73,6 +75,15 @@ public interface StateReader {
   /// Returns a counter's value, or 0 if it has no row.
   default long counter(Counter.Kind kind, int scope) {
     return get(Counter.key(kind, scope)).map(Counter::value).orElse(0L);
+  }
+
+  /// Returns what the root group knows about rollbacks.
+  default Rollback rollback() {
+    return get(Rollback.singletonKey()).orElse(Rollback.NONE);
+  }
+
+  default RecentRevocations recentRevocations() {
+    return get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE);
   }
 
   /// Returns the sum of a placement group's chunks, which is zero if it has none.

@@ -76,13 +76,14 @@ class RestoredRowsTest {
   }
 
   @Test
-  void sessionCounterSkipsAheadButUidCounterDoesNot() {
+  void sessionAndUidCountersSkipAhead() {
     Row sessions = new Counter(Counter.Kind.SESSION, 0, 5);
     Row users = new Counter(Counter.Kind.UID, 0, 1_001);
     assertEquals(
         Optional.of(new Counter(Counter.Kind.SESSION, 0, RestoredRows.GAP + 5)),
         transformer.transform(sessions));
-    assertEquals(Optional.of(users), transformer.transform(users));
+    assertEquals(
+        Optional.of(new Counter(Counter.Kind.UID, 0, 2_001)), transformer.transform(users));
   }
 
   @Test

@@ -193,14 +193,14 @@ class StoredBackupsTest {
   @Test
   void onlyReleasedBackupsOfThisClusterAreObsolete() {
     ClusterIdentity cluster = new ClusterIdentity("test", INCARNATION, 1, 1);
-    var retained = new StoreBackupPruner.Retained(cluster, List.of(row(7)), 8);
+    var retained = new StoreBackupPruner.Retained(cluster, List.of(row(7)), 8, /* paused= */ false);
     assertFalse(retained.isObsolete(KEY));
     assertTrue(retained.isObsolete(new BackupKey(INCARNATION, 8)));
     assertFalse(retained.isObsolete(new BackupKey(INCARNATION, 9)));
     assertFalse(retained.isObsolete(new BackupKey(INCARNATION - 1, 1)));
 
     cluster = new ClusterIdentity("test", INCARNATION + 1, 1, 1, OrphanPolicy.DELETE);
-    retained = new StoreBackupPruner.Retained(cluster, List.of(row(7)), 1_007);
+    retained = new StoreBackupPruner.Retained(cluster, List.of(row(7)), 1_007, /* paused= */ false);
     assertFalse(retained.isObsolete(KEY));
     assertTrue(retained.isObsolete(new BackupKey(INCARNATION, 8)));
     assertFalse(retained.isObsolete(new BackupKey(INCARNATION + 2, 1)));

@@ -2,11 +2,18 @@ package io.skerry.testkit.backup;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Backups;
+import io.skerry.client.admin.StoreSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.store.Directories;
 import io.skerry.mirror.LinkDirectory;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.mirror.TwoSites;
 import io.skerry.testkit.support.Contents;
@@ -17,6 +24,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,26 +45,19 @@ class P1VolumeRollbackTest {
       LocalCluster cluster = sites.a().cluster();
       Skerry admin = sites.a().admin();
       Path link = sites.mirror("kept");
-      Path data = cluster.server("m1").directory().resolve("data");
-      cluster.kill("m1");
-      Path snapshot = Files.move(data, directory.resolve("snapshot"));
-      String refusal = cluster.server("m1").startExpectingFailure().stderr().toString();
-      assertTrue(refusal.contains("mount its volume"), refusal);
-
-      Directories.copy(snapshot, data);
-      cluster.restart("m1");
+      Path store = Files.createDirectory(directory.resolve("store"));
+      admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
+      Path snapshot = copyVolume(cluster);
+      backUp(admin);
+      FileTime copied = FileTime.from(Instant.now());
+      Path lostBackup = manifests(store).getFirst();
+      String manifest = Files.readString(lostBackup);
+      int lostUid = admin.cluster().createUser("lost", 0, List.of()).uid();
       Contents.write(admin.files(), "/demo/later", CONTENT);
       admin.cluster().revokeUser("bob");
-      sites.startService(link);
+      renewPartnerToken(link);
       Path token = cluster.server("s1").directory().resolve("data/progress");
-      try (Skerry partner = Skerry.connect(LinkDirectory.read(link).remote().config())) {
-        await()
-            .atMost(TIMEOUT)
-            .until(() -> partner.cluster().rollbacks().keepPartnerToken(new byte[0]).length > 0);
-      }
-      sites.stopService(link);
-      FileTime now = FileTime.from(Instant.now());
-      await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(now) > 0);
+      await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(copied) > 0);
 
       cluster.killAll();
       cluster.server("m1").configure("openFileLease", "3s"); // delays deletions after a start
@@ -67,20 +69,70 @@ class P1VolumeRollbackTest {
       awaitProblem(admin, "skerry user revoke bob");
       sites.stopService(link);
 
+      assertNotEquals(lostUid, admin.cluster().createUser("new", 0, List.of()).uid());
+
+      // The first backup gets the ID of the lost one.
+      assertEquals(
+          ErrorCode.NOT_FOUND,
+          assertThrows(SkerryException.class, () -> backUp(admin)).errorCode());
+      awaitProblem(admin, "newer backups");
+      backUp(admin);
+
       // The chunk of the lost file is an orphan now.
       Contents.write(admin.files(), "/demo/other", CONTENT);
       await().atMost(TIMEOUT).during(Duration.ofSeconds(8)).until(() -> deleted(cluster) == 0);
+      assertEquals(manifest, Files.readString(lostBackup));
       admin.cluster().revokeUser("bob");
       admin.cluster().rollbacks().acknowledge(/* force= */ false);
-      await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0);
+      await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0 && Files.notExists(lostBackup));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/other"));
 
-      admin.cluster().keys().rotateMac(Duration.ZERO);
-      admin.cluster().keys().retireMac(/* force= */ true);
-      await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
-      cluster.kill("m1");
-      restore(cluster, snapshot);
-      awaitProblem(admin, "skerry key rotate --mac");
+      loseMacRotation(sites.a(), link, snapshot);
+    }
+  }
+
+  private void loseMacRotation(TwoSites.Site site, Path link, Path snapshot) throws IOException {
+    Skerry admin = site.admin();
+    admin.cluster().keys().rotateMac(Duration.ZERO);
+    admin.cluster().keys().retireMac(/* force= */ true);
+    await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
+    renewPartnerToken(link);
+    site.cluster().kill("m1");
+    restore(site.cluster(), snapshot);
+    renewPartnerToken(link);
+    awaitProblem(admin, "skerry key rotate --mac");
+  }
+
+  private Path copyVolume(LocalCluster cluster) throws Exception {
+    Path data = cluster.server("m1").directory().resolve("data");
+    cluster.kill("m1");
+    Path snapshot = Files.move(data, directory.resolve("snapshot"));
+    String refusal = cluster.server("m1").startExpectingFailure().stderr().toString();
+    assertTrue(refusal.contains("mount its volume"), refusal);
+
+    Directories.copy(snapshot, data);
+    cluster.restart("m1");
+    return snapshot;
+  }
+
+  /// Presents the token that the partner keeps, and gives it a new one.
+  private static void renewPartnerToken(Path link) throws IOException {
+    LinkDirectory sides = LinkDirectory.read(link);
+    try (Skerry local = Skerry.connect(sides.local().config());
+        Skerry partner = Skerry.connect(sides.remote().config())) {
+      local.cluster().rollbacks().renewTokenAt(partner.cluster().rollbacks());
+    }
+  }
+
+  private static void backUp(Skerry admin) throws IOException {
+    Backups backups = admin.cluster().backups();
+    assertTrue(
+        backups.await(backups.begin("cold", Duration.ZERO).id(), TIMEOUT, _ -> {}).complete());
+  }
+
+  private static List<Path> manifests(Path store) throws IOException {
+    try (Stream<Path> files = Files.walk(store)) {
+      return files.filter(it -> it.endsWith("manifest")).toList();
     }
   }
 

@@ -49,7 +49,7 @@ final class AccountImporter {
     if (isReassigned(sent, account)) {
       notice(
           sent,
-          "is not imported: a restore gave its ID, and so its files, to %s"
+          "is not imported: a restore gave its ID, and so its files, to %s; delete that account"
               .formatted(index.name(account.isGroup(), account.id())));
       return;
     }
@@ -160,19 +160,24 @@ final class AccountImporter {
     int own = account.history().life();
     int other = sent.history().life();
     boolean home = account.hasHome(index.cluster());
-    // After a restore from a backup, a cluster can give an ID to another account without counting.
     boolean replaced =
         !home
-            && other >= own
             && !account.origin().name().equals(sent.origin().name())
             && account.keys().getFirst().equals(sent.keys().getFirst());
-    if (account.history().exists() && (replaced || (other > own && sent.isDeleted()))) {
+    if (account.history().exists() && (replaced ? other >= own : other > own && sent.isDeleted())) {
       update.delete();
     }
     if (!update.exists() && sent.history().exists()) {
-      if (own == 0 || (!home && (other > own || replaced))) {
+      if (own == 0 || (!home && other > own)) {
         create(sent, account.id());
         update.created(origin(sent));
+      } else if (replaced) {
+        // A deliberate reuse of an ID would have advanced its life.
+        notice(
+            sent,
+            ("is not imported: a restore gave it the ID, and so the files, of %s; delete it and"
+                    + " create it again")
+                .formatted(account.origin().name()));
       } else {
         notice(sent, "stays deleted here");
       }

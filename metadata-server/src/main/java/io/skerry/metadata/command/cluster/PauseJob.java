@@ -8,7 +8,6 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.JobPause;
-import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -35,12 +34,7 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis)
     if (pause.isNegative() || pause.compareTo(MAX_PAUSE) > 0) {
       throw invalid("A job can be paused for at most 7 days");
     }
-    if (pause.isZero()
-        && job == Job.GC
-        && state
-            .get(Rollback.singletonKey())
-            .filter(Rollback::pausesGarbageCollection)
-            .isPresent()) {
+    if (pause.isZero() && job == Job.GC && state.rollback().pausesGarbageCollection()) {
       throw invalid("A rollback has paused garbage collection; see: skerry health");
     }
     if (pause.isZero()) {

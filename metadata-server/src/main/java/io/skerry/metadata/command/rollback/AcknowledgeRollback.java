@@ -27,7 +27,7 @@ public record AcknowledgeRollback(long nowMillis, Caller caller, boolean force)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Rollback row = state.get(Rollback.singletonKey()).orElse(Rollback.NONE);
+    Rollback row = state.rollback();
     if (!row.pausesGarbageCollection() && row.lost().isEmpty()) {
       throw RejectedException.notFound("No rollback has been reported");
     }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.rollback;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
@@ -18,8 +19,14 @@ import java.util.stream.Stream;
 /// @param evidence one sentence that names the witness
 /// @param provedMillis when the lost state existed
 /// @param witnessed the revocations that the lost state contained
+/// @param issued the IDs to skip, because the lost state may have issued them. These are the ones
+///   that people see, which the ID clock would make too long.
 public record RecordRollback(
-    long nowMillis, String evidence, long provedMillis, RecentRevocations witnessed)
+    long nowMillis,
+    String evidence,
+    long provedMillis,
+    RecentRevocations witnessed,
+    List<Counter> issued)
     implements Command {
   static final int MAX_EVIDENCE = 8;
 
@@ -30,21 +37,22 @@ public record RecordRollback(
   public Outcome execute(Overlay state) {
     if (isNew(state)) {
       state.put(next(state));
+      skipped(state).forEach(state::put);
     }
     return Outcome.done();
   }
 
   /// Returns whether the command would change anything.
   public boolean isNew(StateReader state) {
-    return !next(state).equals(current(state));
+    return !next(state).equals(state.rollback()) || skipped(state).findAny().isPresent();
   }
 
-  private static Rollback current(StateReader state) {
-    return state.get(Rollback.singletonKey()).orElse(Rollback.NONE);
+  private Stream<Counter> skipped(StateReader state) {
+    return issued.stream().filter(it -> it.value() > state.counter(it.kind(), it.scope()));
   }
 
   private Rollback next(StateReader state) {
-    Rollback row = current(state);
+    Rollback row = state.rollback();
     List<String> all = new ArrayList<>(row.evidence());
     if (provedMillis > row.acknowledgedMillis()
         && all.size() < MAX_EVIDENCE
@@ -69,8 +77,7 @@ public record RecordRollback(
 
   /// Returns the witnessed revocations that this history has neither made nor repeated.
   private List<RevocationEntry> lost(StateReader state) {
-    List<RevocationEntry> own =
-        state.get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE).entries();
+    List<RevocationEntry> own = state.recentRevocations().entries();
     List<RevocationEntry> lost = new ArrayList<>(witnessed.entries());
     lost.removeAll(own);
     if (lost.isEmpty()) {

@@ -3,6 +3,7 @@ package io.skerry.metadata.maintenance.rekey;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
@@ -10,8 +11,8 @@ import java.util.Optional;
 
 /// Progress of rewrapping a namespace's file keys with its current key.
 ///
-/// @param through highest file key ID processed
-/// @param last highest file key ID allocated
+/// @param through highest file key ID processed, counted from the lowest in use
+/// @param last highest file key ID allocated, likewise
 /// @param done whether no file key is wrapped by a retired key
 public record RewrapProgress(long through, long last, boolean done) {
   private static final int FULL_PERCENT = 100;
@@ -23,9 +24,11 @@ public record RewrapProgress(long through, long last, boolean done) {
       return new RewrapProgress(0, 0, /* done= */ false);
     }
     try (View view = replica.get().appliedView()) {
+      long skipped =
+          view.scan(FileKey.of(namespace.id()), 1).stream().mapToLong(it -> it.id() - 1).sum();
       return new RewrapProgress(
-          view.counter(Counter.Kind.KEYS_REWRAPPED, namespace.id()),
-          view.counter(Counter.Kind.FILE_KEY, namespace.id()),
+          Math.max(0, view.counter(Counter.Kind.KEYS_REWRAPPED, namespace.id()) - skipped),
+          view.counter(Counter.Kind.FILE_KEY, namespace.id()) - skipped,
           RewrapFileKeys.isComplete(view, namespace));
     }
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.metadata.codec.RollbackRows;
 import io.skerry.metadata.command.rollback.RecordRollback;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.RevocationEntry;
@@ -27,7 +28,6 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /// Issues progress tokens to witnesses, and records a rollback if one presents a token for a state
 /// that the cluster no longer includes. Tokens are encrypted, so that a witness can neither forge
@@ -41,6 +41,9 @@ public final class ProgressTokens {
 
   /// Short, because a storage node's heartbeat waits for it.
   private static final long CONFIRM_MILLIS = 750;
+
+  /// Covers the accounts and namespaces that were created after a witness received its token.
+  private static final int ID_MARGIN = 1_000;
 
   private final RequestResolver resolver;
   private final Mutations mutations;
@@ -97,9 +100,13 @@ public final class ProgressTokens {
     for (GroupReplica replica : resolver.groups().all()) {
       try (View view = replica.appliedView()) {
         claim.addPositions(RollbackRows.message(LogPosition.of(view)));
-        view.get(RecentRevocations.singletonKey())
-            .map(RollbackRows::message)
-            .ifPresent(claim::setRevocations);
+        if (replica.group() == 0) {
+          claim
+              .setRevocations(RollbackRows.message(view.recentRevocations()))
+              .setLastAccountId(
+                  Math.max(view.counter(Counter.Kind.UID, 0), view.counter(Counter.Kind.GID, 0)))
+              .setLastNamespaceId(view.counter(Counter.Kind.NAMESPACE, 0));
+        }
       }
     }
     return claim.build();
@@ -108,33 +115,26 @@ public final class ProgressTokens {
   private void check(ProgressClaim claim) {
     // The root group comes first, so a data group that was lost entirely is never looked up.
     for (int group = 0; group < claim.getPositionsCount(); group++) {
-      if (isLost(group, RollbackRows.position(claim.getPositions(group)))) {
+      GroupReplica replica = resolver.replica(group);
+      LogPosition position = RollbackRows.position(claim.getPositions(group));
+      if (!GroupCalls.await(replica.includes(position), replica, CONFIRM_MILLIS)) {
         record(
             "%s has proof of changes until %s"
                 .formatted(witness(), Instant.ofEpochSecond(claim.getIssuedMillis() / 1_000)),
             claim.getIssuedMillis(),
-            RollbackRows.recent(claim.getRevocations()));
+            RollbackRows.recent(claim.getRevocations()),
+            issuedIds(claim));
         return;
       }
     }
   }
 
-  /// Asks a quorum only if the local replica does not include the position, since it may lag.
-  private boolean isLost(int group, LogPosition position) {
-    GroupReplica replica = resolver.replica(group);
-    if (replica.readApplied(position::isIncludedIn)) {
-      return false;
-    }
-    CompletableFuture<Boolean> included =
-        replica
-            .confirmedView()
-            .thenApply(
-                view -> {
-                  try (view) {
-                    return position.isIncludedIn(view);
-                  }
-                });
-    return !GroupCalls.await(included, replica, CONFIRM_MILLIS);
+  /// A user's primary group has the same number, so uids and gids skip alike.
+  private static List<Counter> issuedIds(ProgressClaim claim) {
+    return List.of(
+        new Counter(Counter.Kind.UID, 0, claim.getLastAccountId() + ID_MARGIN),
+        new Counter(Counter.Kind.GID, 0, claim.getLastAccountId() + ID_MARGIN),
+        new Counter(Counter.Kind.NAMESPACE, 0, claim.getLastNamespaceId() + ID_MARGIN));
   }
 
   private void checkSuccession(RootGroupSnapshot rows, ProgressToken token) {
@@ -150,7 +150,8 @@ public final class ProgressTokens {
         record(
             witness() + " has proof of a later MAC secret, which hides the revocations that it saw",
             mutations.nowMillis(),
-            new RecentRevocations(List.of(entry)));
+            new RecentRevocations(List.of(entry)),
+            List.of());
       }
     }
   }
@@ -159,8 +160,10 @@ public final class ProgressTokens {
     return RequestResolver.identity().principal();
   }
 
-  private void record(String evidence, long provedMillis, RecentRevocations witnessed) {
-    var command = new RecordRollback(mutations.nowMillis(), evidence, provedMillis, witnessed);
+  private void record(
+      String evidence, long provedMillis, RecentRevocations witnessed, List<Counter> issued) {
+    var command =
+        new RecordRollback(mutations.nowMillis(), evidence, provedMillis, witnessed, issued);
     if (resolver.groups().root().readApplied(command::isNew)) {
       mutations.submitWithoutSession(resolver.root(), Caller.SERVICE, command);
       Audit.record(witness(), "RecordRollback " + evidence, "done");

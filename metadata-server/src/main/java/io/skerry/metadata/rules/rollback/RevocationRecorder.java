@@ -91,8 +91,7 @@ public final class RevocationRecorder {
       return;
     }
     long timeline = state.counter(Counter.Kind.TIMELINE, 0);
-    RecentRevocations recent =
-        state.get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE);
+    RecentRevocations recent = state.recentRevocations();
     for (String remedy : remedies) {
       recent = recent.plus(timeline, administrative, remedy);
     }

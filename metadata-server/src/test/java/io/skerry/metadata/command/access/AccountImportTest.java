@@ -365,7 +365,29 @@ final class AccountImportTest {
     assertEquals(1001, restored.user("bob").uid());
     assertTrue(
         notices.contains(
-            "user alice of b is not imported: a restore gave its ID, and so its files, to dave"),
+            "user alice of b is not imported: a restore gave its ID, and so its files, to dave;"
+                + " delete that account"),
         notices::toString);
+  }
+
+  @Test
+  void accountWithTheIdOfALostOneDoesNotGetItsFilesAtThePartner() {
+    first.create("alice");
+    first.sendTo(second);
+    Site restored = new Site("a");
+    restored.create("dave");
+    for (int round = 0; round < 2; round++) {
+      List<String> notices = restored.sendTo(second);
+      assertEquals(List.of(), second.users());
+      assertTrue(
+          notices.contains(
+              "user dave of a is not imported: a restore gave it the ID, and so the files, of"
+                  + " alice; delete it and create it again"),
+          notices::toString);
+    }
+    restored.ok(new DeleteUser(tick(), ADMIN, "dave"));
+    restored.create("dave");
+    assertEquals(List.of(), restored.sendTo(second));
+    assertEquals(1001, second.user("dave").uid());
   }
 }

@@ -53,6 +53,7 @@ class P2RollbackIdsTest {
       ids.add("chunk " + append(fixture));
       ids.add("version " + fixture.stat("old").version());
       ids.add("inode " + fixture.createFile(ALICE, prefix + i, 0644).id());
+      ids.add("key " + fixture.allocateFileKeys(ALICE, fixture.openSession(ALICE), 1));
       ids.add("session " + fixture.openSession(ALICE));
       Name name = new Name(prefix + i);
       fixture.runOk(

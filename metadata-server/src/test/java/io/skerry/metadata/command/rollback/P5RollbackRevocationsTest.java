@@ -52,7 +52,11 @@ class P5RollbackRevocationsTest {
 
   private RecordRollback proof() {
     return new RecordRollback(
-        3_000, "witness", 2_000, lost.store().get(RecentRevocations.singletonKey()).orElseThrow());
+        3_000,
+        "witness",
+        2_000,
+        lost.store().get(RecentRevocations.singletonKey()).orElseThrow(),
+        List.of());
   }
 
   private Rollback row() {
@@ -103,7 +107,8 @@ class P5RollbackRevocationsTest {
     assertEquals(List.of("skerry user revoke alice"), remedies());
     assertFalse(row().pausesGarbageCollection());
 
-    restored.runOk(new RecordRollback(6_000, "another rollback", 5_000, RecentRevocations.NONE));
+    restored.runOk(
+        new RecordRollback(6_000, "another rollback", 5_000, RecentRevocations.NONE, List.of()));
     assertTrue(row().pausesGarbageCollection());
   }
 
