@@ -87,6 +87,7 @@ public final class RollbackRows {
                     .setNumber(it.number())
                     .setAdministrative(it.administrative())
                     .setRemedy(it.remedy())
+                    .setSetting(it.setting())
                     .build())
         .toList();
   }
@@ -96,7 +97,11 @@ public final class RollbackRows {
         .map(
             r ->
                 new RevocationEntry(
-                    r.getTimeline(), r.getNumber(), r.getAdministrative(), r.getRemedy()))
+                    r.getTimeline(),
+                    r.getNumber(),
+                    r.getAdministrative(),
+                    r.getRemedy(),
+                    r.getSetting()))
         .toList();
   }
 }

@@ -3,17 +3,22 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.RollbackMonitor;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.raft.rollback.PeerHistories;
+import io.skerry.metadata.rules.permission.Ancestry;
+import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Health problems after a rollback (ADR 0055).
-final class RollbackReport {
+public final class RollbackReport {
   private RollbackReport() {}
 
   static List<HealthProblem> problems(RootGroupSnapshot snapshot, LocalGroups groups) {
@@ -32,18 +37,7 @@ final class RollbackReport {
                   + "if changes were lost, review file permissions; then run: skerry"
                   + " rollback acknowledge"));
     }
-    row.lost().stream()
-        .map(RevocationEntry::remedy)
-        .distinct()
-        .map(
-            remedy ->
-                new HealthProblem(
-                    ProblemCode.REVOCATION_LOST,
-                    Subject.CLUSTER,
-                    "a rollback undid a revocation",
-                    "",
-                    remedy))
-        .forEach(problems::add);
+    row.lost().forEach(it -> problems.add(lostRevocation(remedy(it, snapshot, groups))));
     groups.all().stream()
         .flatMap(replica -> replica.rollbackFindings().stream())
         .filter(PeerHistories.Finding::diverged)
@@ -61,5 +55,40 @@ final class RollbackReport {
                         + " restart it"))
         .forEach(problems::add);
     return problems;
+  }
+
+  /// Hides a lost revocation from a caller who could exploit it or may not see the names in it.
+  public static HealthProblem forOrdinaryUser(HealthProblem problem) {
+    return problem.code() == ProblemCode.REVOCATION_LOST
+        ? lostRevocation("an administrator sees it with: skerry health")
+        : problem;
+  }
+
+  private static HealthProblem lostRevocation(String remedy) {
+    return new HealthProblem(
+        ProblemCode.REVOCATION_LOST, Subject.CLUSTER, "a rollback undid a revocation", "", remedy);
+  }
+
+  /// Returns the command to repeat, with the present path if it concerns a shared directory.
+  private static String remedy(
+      RevocationEntry entry, RootGroupSnapshot snapshot, LocalGroups groups) {
+    for (Namespace namespace : snapshot.namespaces()) {
+      for (Share share : namespace.roles().shares()) {
+        String placeholder = RevocationRecorder.pathPlaceholder(namespace, share);
+        if (entry.setting().startsWith(placeholder)) {
+          return groups
+              .group(namespace.group())
+              .flatMap(
+                  it ->
+                      it.readApplied(
+                          view ->
+                              Ancestry.of(
+                                  view, namespace.id(), share.directory(), Share.MAX_DEPTH)))
+              .map(it -> entry.remedy().replace(placeholder, ShellWord.quote(it.path(namespace))))
+              .orElse(entry.remedy());
+        }
+      }
+    }
+    return entry.remedy();
   }
 }

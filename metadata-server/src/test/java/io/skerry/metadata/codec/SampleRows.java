@@ -341,7 +341,7 @@ public final class SampleRows {
           new FeedTimeline(3, 77, 5),
           INODE.withVersion(2).withAppended(INODE.version() - 1, INODE.size() + 1, 7),
           new Timeline(77, 5, 6, 7, 8),
-          RecentRevocations.NONE.plus(77, true, "a"),
+          RecentRevocations.NONE.plus(77, true, "a", "s"),
           new Rollback(
               1,
               2,

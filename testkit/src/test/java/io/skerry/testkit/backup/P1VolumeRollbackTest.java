@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.AccessChanges;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.store.Directories;
 import io.skerry.mirror.LinkDirectory;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.mirror.TwoSites;
 import io.skerry.testkit.support.Contents;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class P1VolumeRollbackTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final byte[] CONTENT = Contents.of(1, 300_000);
+  private static final String SHARED = "/demo/team plans";
 
   @TempDir Path directory;
 
@@ -47,6 +52,9 @@ class P1VolumeRollbackTest {
       Path link = sites.mirror("kept");
       Path store = Files.createDirectory(directory.resolve("store"));
       admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
+      AccessChanges shares = new AccessChanges(admin);
+      admin.files().createDirectory(SHARED, 0755);
+      shares.share(SHARED, "user:alice", NamespaceRole.WRITER, _ -> {});
       Path snapshot = copyVolume(cluster);
       backUp(admin);
       FileTime copied = FileTime.from(Instant.now());
@@ -54,7 +62,8 @@ class P1VolumeRollbackTest {
       String manifest = Files.readString(lostBackup);
       int lostUid = admin.cluster().createUser("lost", 0, List.of()).uid();
       Contents.write(admin.files(), "/demo/later", CONTENT);
-      admin.cluster().revokeUser("bob");
+      shares.share(SHARED, "user:alice", NamespaceRole.READER, _ -> {});
+      revoke(admin);
       renewPartnerToken(link);
       Path token = cluster.server("s1").directory().resolve("data/progress");
       await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(copied) > 0);
@@ -66,29 +75,51 @@ class P1VolumeRollbackTest {
       awaitProblem(admin, "storage/s1 has proof");
       sites.startService(link);
       awaitProblem(admin, "mirror/");
-      awaitProblem(admin, "skerry user revoke bob");
       sites.stopService(link);
+      assertReported(sites.a());
 
       assertNotEquals(lostUid, admin.cluster().createUser("new", 0, List.of()).uid());
-
-      // The first backup gets the ID of the lost one.
-      assertEquals(
-          ErrorCode.NOT_FOUND,
-          assertThrows(SkerryException.class, () -> backUp(admin)).errorCode());
-      awaitProblem(admin, "newer backups");
-      backUp(admin);
+      backUpWithTheLostId(admin);
 
       // The chunk of the lost file is an orphan now.
       Contents.write(admin.files(), "/demo/other", CONTENT);
       await().atMost(TIMEOUT).during(Duration.ofSeconds(8)).until(() -> deleted(cluster) == 0);
       assertEquals(manifest, Files.readString(lostBackup));
-      admin.cluster().revokeUser("bob");
+      revoke(admin);
       admin.cluster().rollbacks().acknowledge(/* force= */ false);
       await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0 && Files.notExists(lostBackup));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/other"));
 
       loseMacRotation(sites.a(), link, snapshot);
     }
+  }
+
+  private static void revoke(Skerry admin) throws IOException {
+    admin.cluster().revokeUser("bob");
+    assertTrue(new AccessChanges(admin).unshare(SHARED, "user:alice", _ -> {}).isPresent());
+  }
+
+  private static void assertReported(TwoSites.Site site) throws IOException {
+    assertEquals(
+        List.of("skerry user revoke bob", "skerry share remove '/demo/team plans' user:alice"),
+        remedies(site.admin()));
+    try (Skerry bob = site.cluster().connect("bob")) {
+      assertEquals(List.of("an administrator sees it with: skerry health"), remedies(bob));
+    }
+  }
+
+  private static List<String> remedies(Skerry client) throws IOException {
+    return client.cluster().health().problems().stream()
+        .filter(it -> it.code() == ProblemCode.REVOCATION_LOST)
+        .map(HealthProblem::operatorAction)
+        .toList();
+  }
+
+  private static void backUpWithTheLostId(Skerry admin) throws IOException {
+    SkerryException released = assertThrows(SkerryException.class, () -> backUp(admin));
+    assertEquals(ErrorCode.NOT_FOUND, released.errorCode());
+    awaitProblem(admin, "newer backups");
+    backUp(admin);
   }
 
   private void loseMacRotation(TwoSites.Site site, Path link, Path snapshot) throws IOException {

@@ -221,7 +221,7 @@ final class AccountUpdate {
           && !created
           && (isAdministrator(state, user) || (member && home && isHomeGroup(gid)))) {
         notices.add(
-            "was %s group %s there, but not here; to confirm it, run: skerry user set-groups %s"
+            "was %s group %s there, but not here; to confirm it, run: skerry user groups %s"
                 .formatted(member ? "added to" : "removed from", group.get().name(), user.name()));
         // A refused addition is undone at the partner; a refused removal stays in effect there.
         if (member) {

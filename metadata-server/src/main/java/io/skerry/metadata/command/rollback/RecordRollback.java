@@ -59,9 +59,17 @@ public record RecordRollback(
         && !all.contains(evidence)) {
       all.add(evidence);
     }
+    List<RevocationEntry> known = new ArrayList<>(witnessed.entries());
+    known.addAll(row.lost());
+    // Numbers repeat after a rollback, so those of an earlier one must not count.
+    row.settled().stream()
+        .filter(
+            it -> witnessed.entries().stream().anyMatch(seen -> seen.timeline() == it.timeline()))
+        .forEach(known::add);
     List<RevocationEntry> lost =
         Stream.concat(row.lost().stream(), lost(state).stream())
             .distinct()
+            .filter(it -> known.stream().noneMatch(later -> later.supersedes(it)))
             .filter(it -> !row.settled().contains(it))
             .limit(Rollback.MAX_LOST)
             .sorted(Comparator.comparingLong(RevocationEntry::number))

@@ -19,14 +19,15 @@ public record RecentRevocations(List<RevocationEntry> entries) implements Row {
     entries = List.copyOf(entries);
   }
 
-  public RecentRevocations plus(long timeline, boolean administrative, String remedy) {
+  public RecentRevocations plus(
+      long timeline, boolean administrative, String remedy, String setting) {
     List<RevocationEntry> next = new ArrayList<>(entries);
     List<RevocationEntry> sameKind = ofKind(administrative);
     if (sameKind.size() == MAX_PER_KIND) {
       next.remove(sameKind.getFirst());
     }
     long number = entries.isEmpty() ? 1 : entries.getLast().number() + 1;
-    next.add(new RevocationEntry(timeline, number, administrative, remedy));
+    next.add(new RevocationEntry(timeline, number, administrative, remedy, setting));
     return new RecentRevocations(next);
   }
 

@@ -170,7 +170,8 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private HealthReply health() {
-    return ClusterReplies.health(status.health().report());
+    return ClusterReplies.health(
+        status.health().report(), RequestResolver.identity().role() == Role.ADMIN);
   }
 
   private UserReply whoAmI(RootGroupSnapshot rows) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.StoredSettings;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
+import io.skerry.metadata.health.RollbackReport;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.TelemetryReports;
 import io.skerry.metadata.model.account.ProviderAccount;
@@ -176,12 +177,17 @@ final class ClusterReplies {
     };
   }
 
-  static HealthReply health(HealthCheck.Report report) {
+  static HealthReply health(HealthCheck.Report report, boolean administrator) {
     return HealthReply.newBuilder()
         .setStatus(WireEnum.HEALTH_STATUS.encode(report.status()))
         .setMissingReplicas(report.missingReplicas())
         .setInconsistent(report.inconsistent())
-        .addAllProblems(report.problems().stream().map(HealthMessages::encode).toList())
+        .addAllProblems(
+            report.problems().stream()
+                .map(it -> administrator ? it : RollbackReport.forOrdinaryUser(it))
+                .distinct()
+                .map(HealthMessages::encode)
+                .toList())
         .addAllActivities(report.activities().stream().map(HealthMessages::encode).toList())
         .addAllWarnings(report.warnings().stream().map(HealthMessages::encode).toList())
         .addAllMovements(report.movements().stream().map(HealthMessages::encode).toList())

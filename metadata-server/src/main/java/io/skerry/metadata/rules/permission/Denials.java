@@ -9,10 +9,10 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellWord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// Builds PERMISSION_DENIED errors that name the role, mode or ACL entry responsible and the
 /// command that would grant access. They show only paths that the caller can reach.
@@ -20,7 +20,6 @@ public final class Denials {
   private static final int MAX_DEPTH = 64;
   private static final int MAX_PATH_LENGTH = 1_024;
   private static final String SNAPSHOTS = ".snapshots";
-  private static final Pattern SHELL_WORD = Pattern.compile("[A-Za-z0-9_./:@%+=,-]+");
 
   private Denials() {}
 
@@ -83,7 +82,9 @@ public final class Denials {
                 caller.names().user(inode.ownership().uid()),
                 cause
                     .command()
-                    .replace("%s", shown.map(it -> quote(advisedPath(cause, it))).orElse("PATH"))));
+                    .replace(
+                        "%s",
+                        shown.map(it -> ShellWord.quote(advisedPath(cause, it))).orElse("PATH"))));
   }
 
   /// Never suggests sharing a whole home directory.
@@ -161,7 +162,7 @@ public final class Denials {
         caller,
         namespace,
         needed,
-        "namespace grant %s %s %s".formatted(quote(namespace.name()), user, needed));
+        "namespace grant %s %s %s".formatted(ShellWord.quote(namespace.name()), user, needed));
   }
 
   /// Explains that neither the namespace role nor a share allows reading or writing at a target.
@@ -188,7 +189,7 @@ public final class Denials {
             + "/"
             + String.join("/", names.size() > 1 ? names.subList(0, names.size() - 1) : names);
     String directory =
-        names.isEmpty() || path.length() > MAX_PATH_LENGTH ? "DIRECTORY" : quote(path);
+        names.isEmpty() || path.length() > MAX_PATH_LENGTH ? "DIRECTORY" : ShellWord.quote(path);
     String user = caller.names().of(Share.Grantee.user(caller.uid()));
     return ofRole(
         caller,
@@ -220,10 +221,5 @@ public final class Denials {
     return ((bits & Permissions.READ) != 0 ? "r" : "-")
         + ((bits & Permissions.WRITE) != 0 ? "w" : "-")
         + ((bits & Permissions.EXECUTE) != 0 ? "x" : "-");
-  }
-
-  /// Quotes a word for a POSIX shell, because other users choose the names in a path.
-  private static String quote(String word) {
-    return SHELL_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

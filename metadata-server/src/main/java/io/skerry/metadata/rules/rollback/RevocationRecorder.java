@@ -16,8 +16,6 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
-import io.skerry.metadata.model.rollback.RecentRevocations;
-import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.CredentialKind;
@@ -31,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Derives [RecentRevocations] from the row changes of the root group, so that no command can omit
-/// one.
+/// Derives the recent revocations from the row changes of the root group, so that no command can
+/// omit one.
 public final class RevocationRecorder {
   public static final String ROTATE_MAC = "skerry key rotate --mac";
 
@@ -50,10 +48,11 @@ public final class RevocationRecorder {
           Table.SECRET);
 
   private final Overlay state;
-  private final List<String> remedies = new ArrayList<>();
+  private final Caller caller;
 
-  private RevocationRecorder(Overlay state) {
+  private RevocationRecorder(Overlay state, Caller caller) {
     this.state = state;
+    this.caller = caller;
   }
 
   /// Records the revocations among a command's changes, and settles the lost ones that they repeat.
@@ -66,7 +65,7 @@ public final class RevocationRecorder {
     if (keys.isEmpty() || state.scan(Secret.of(Secret.Kind.MAC), 1).isEmpty()) {
       return;
     }
-    RevocationRecorder recorder = new RevocationRecorder(state);
+    RevocationRecorder recorder = new RevocationRecorder(state, caller);
     for (RowKey<?> key : keys) {
       state
           .before(key)
@@ -83,31 +82,34 @@ public final class RevocationRecorder {
         recorder.add(ROTATE_MAC);
       }
     }
-    recorder.store(caller.isAdministrator());
   }
 
-  private void store(boolean administrative) {
-    if (remedies.isEmpty()) {
-      return;
-    }
-    long timeline = state.counter(Counter.Kind.TIMELINE, 0);
-    RecentRevocations recent = state.recentRevocations();
-    for (String remedy : remedies) {
-      recent = recent.plus(timeline, administrative, remedy);
-    }
-    state.put(recent);
-    state
-        .get(Rollback.singletonKey())
-        .filter(row -> !row.lost().isEmpty())
-        .ifPresent(row -> state.put(row.settle(it -> remedies.contains(it.remedy()))));
+  /// Returns what stands for a shared directory in a remedy. Only the namespace's own metadata
+  /// group knows the path.
+  public static String pathPlaceholder(Namespace namespace, Share share) {
+    return "<directory with inode %s in /%s>".formatted(share.directory(), namespace.name());
   }
 
   private void add(String remedy) {
+    add(remedy, "");
+  }
+
+  private void add(String command, String setting) {
     // The ellipsis makes a truncated command fail.
-    remedies.add(
-        remedy.length() > MAX_REMEDY_CHARS
-            ? remedy.substring(0, MAX_REMEDY_CHARS) + "..."
-            : remedy);
+    String remedy =
+        command.length() > MAX_REMEDY_CHARS
+            ? command.substring(0, MAX_REMEDY_CHARS) + "..."
+            : command;
+    long timeline = state.counter(Counter.Kind.TIMELINE, 0);
+    state.put(state.recentRevocations().plus(timeline, caller.isAdministrator(), remedy, setting));
+    if (!state.rollback().lost().isEmpty()) {
+      state.put(state.rollback().settle(it -> it.remedy().equals(remedy)));
+    }
+  }
+
+  /// Adds a command whose last argument replaces that of an earlier one.
+  private void assign(String setting, Object value) {
+    add("skerry " + setting + ' ' + value, setting);
   }
 
   private void compare(Row before, @Nullable Row after) {
@@ -163,15 +165,13 @@ public final class RevocationRecorder {
     // The deletion of a group also removes its members.
     if (before.groups().stream()
         .anyMatch(gid -> !after.groups().contains(gid) && groupName(gid).isPresent())) {
-      add(
-          "skerry user groups "
-              + name
-              + ' '
-              + list(after.groups().stream().flatMap(gid -> groupName(gid).stream())));
+      assign(
+          "user groups " + name,
+          list(after.groups().stream().flatMap(gid -> groupName(gid).stream())));
     }
     if (!new LinkedHashSet<>(after.impersonatedUids()).containsAll(before.impersonatedUids())) {
       Stream<String> ranges = after.impersonatedUids().stream().map(RevocationRecorder::format);
-      add("skerry user impersonate " + name + ' ' + list(ranges));
+      assign("user impersonate " + name, list(ranges));
     }
   }
 
@@ -194,7 +194,7 @@ public final class RevocationRecorder {
     Roles old = before.roles();
     Roles roles = after.roles();
     if (!roles.defaultRole().includes(old.defaultRole())) {
-      add("skerry namespace grant %s everybody %s".formatted(name, roles.defaultRole()));
+      assign("namespace grant " + name + " everybody", roles.defaultRole());
     }
     old.users()
         .forEach((uid, role) -> compareRoles(name, Share.Grantee.user(uid), role, roles.users()));
@@ -203,18 +203,22 @@ public final class RevocationRecorder {
     if (old.linksAllowed() && !roles.linksAllowed()) {
       add("skerry namespace set %s links=forbidden".formatted(name));
     }
-    for (Share share : old.shares()) {
-      Optional<Share> current = roles.share(share.directory(), share.grantee());
-      if (!share.hasEnded() && current.filter(it -> it.role().includes(share.role())).isEmpty()) {
-        // Only the namespace's own metadata group knows the path.
-        granteeName(share.grantee())
-            .map(
-                it ->
-                    "%s the share of %s on the directory with inode %s in /%s"
-                        .formatted(
-                            current.isEmpty() ? "remove" : "reduce", it, share.directory(), name))
-            .ifPresent(this::add);
-      }
+    old.shares().forEach(share -> compareShares(share, after));
+  }
+
+  private void compareShares(Share old, Namespace namespace) {
+    NamespaceRole role =
+        namespace
+            .roles()
+            .share(old.directory(), old.grantee())
+            .map(Share::role)
+            .orElse(NamespaceRole.NONE);
+    if (!role.includes(old.role())) {
+      String command =
+          role == NamespaceRole.NONE ? "skerry share remove %s" : "skerry share add %s --read";
+      granteeName(old.grantee())
+          .map(grantee -> pathPlaceholder(namespace, old) + ' ' + grantee)
+          .ifPresent(share -> add(command.formatted(share), share));
     }
   }
 
@@ -225,8 +229,7 @@ public final class RevocationRecorder {
       Map<Integer, NamespaceRole> roles) {
     NamespaceRole role = roles.getOrDefault(grantee.id(), NamespaceRole.NONE);
     if (!role.includes(old)) {
-      granteeName(grantee)
-          .ifPresent(it -> add("skerry namespace grant %s %s %s".formatted(namespace, it, role)));
+      granteeName(grantee).ifPresent(it -> assign("namespace grant " + namespace + ' ' + it, role));
     }
   }
 

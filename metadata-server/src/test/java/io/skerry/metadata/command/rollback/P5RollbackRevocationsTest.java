@@ -88,6 +88,25 @@ class P5RollbackRevocationsTest {
   }
 
   @Test
+  void listsOnlyTheLastChangeOfASetting() {
+    lost.runOk(new RevokeUser(5, ADMIN, "bob"));
+    lost.runOk(new RevokeUser(6, ADMIN, "bob"));
+    User alice = lost.store().get(User.key("alice")).orElseThrow();
+    put(lost, new UserGroup("board", 3001));
+    put(lost, alice.withGroups(List.of(3001)));
+    RecordRollback older = proof();
+    restored.runOk(older);
+    put(lost, alice.withGroups(List.of()));
+    restored.runOk(proof());
+
+    assertEquals(List.of("skerry user revoke bob", "skerry user groups alice none"), remedies());
+
+    put(restored, alice.withGroups(List.of()));
+    restored.runOk(older);
+    assertEquals(List.of("skerry user revoke bob"), remedies());
+  }
+
+  @Test
   void aProofCountsOnceButALateWitnessStillAddsRevocations() {
     lost.runOk(new RevokeUser(5, ADMIN, "bob"));
     restored.assertRejected(ErrorCode.NOT_FOUND, new AcknowledgeRollback(2_500, ADMIN, true));
@@ -117,7 +136,7 @@ class P5RollbackRevocationsTest {
     lost.runOk(new RevokeUser(5, ADMIN, "bob"));
     RecentRevocations recent = proof().witnessed();
     for (int i = 0; i < 100; i++) {
-      recent = recent.plus(1, /* administrative= */ false, "skerry token revoke " + i);
+      recent = recent.plus(1, /* administrative= */ false, "skerry token revoke " + i, "");
     }
     put(lost, recent);
 

@@ -2,6 +2,7 @@ package io.skerry.client.admin;
 
 import io.skerry.client.admin.QuorumReport.Server;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -99,7 +100,7 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
             survivors.stream()
                 .map(
                     it ->
-                        quote(
+                        ShellWord.quote(
                             it.name()
                                 + '='
                                 + it.address()
@@ -113,18 +114,14 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
   }
 
   private static String dataDir(Server server) {
-    return quote(server.dataDir().orElse("DATA_DIR"));
+    return ShellWord.quote(server.dataDir().orElse("DATA_DIR"));
   }
 
   private static String masterKey(List<Server> survivors) {
-    return quote(
+    return ShellWord.quote(
         survivors.stream()
             .flatMap(it -> it.masterKeyFile().stream())
             .findFirst()
             .orElse("MASTER_KEY"));
-  }
-
-  private static String quote(String word) {
-    return word.matches("[\\w./:=@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

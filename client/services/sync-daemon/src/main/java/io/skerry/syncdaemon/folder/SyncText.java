@@ -1,5 +1,6 @@
 package io.skerry.syncdaemon.folder;
 
+import io.skerry.proto.types.ShellWord;
 import io.skerry.proto.types.Units;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.EntryType;
@@ -163,22 +164,18 @@ public final class SyncText {
       case BUSY -> describe(problem) + "; the next pass tries again";
       case CONFLICT ->
           "%s; run: skerry sync resolve %s --keep local|remote|both"
-              .formatted(describe(problem), quote(folder.resolve(problem.path())));
+              .formatted(
+                  describe(problem), ShellWord.quote(folder.resolve(problem.path()).toString()));
       case DELETION ->
           "%s: %s; run: skerry sync confirm %s (--restore gets the files back)"
-              .formatted(paths, problem.message(), quote(folder));
+              .formatted(paths, problem.message(), ShellWord.quote(folder.toString()));
       case EXPOSED ->
           "%s; to upload it, run: skerry sync confirm %s (skerry sync ignore keeps it private)"
-              .formatted(describe(problem), quote(folder));
+              .formatted(describe(problem), ShellWord.quote(folder.toString()));
       case QUEUED -> paths + ": " + problem.message() + " after the earlier changes are decided";
       case OTHER_DIRECTION ->
           paths + ": changed on the receiving side; left alone because of --direction";
     };
-  }
-
-  private static String quote(Path path) {
-    String text = path.toString();
-    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /// Returns the spelling of a constant in output, such as `other-direction`.
