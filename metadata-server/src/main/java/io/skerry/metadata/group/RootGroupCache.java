@@ -109,8 +109,7 @@ public final class RootGroupCache {
   }
 
   public boolean isPaused(Job job) {
-    return !remainingPause(job).isZero()
-        || (job == Job.GC && current().rollback().pausesGarbageCollection());
+    return !remainingPause(job).isZero() || current().rollback().pauses(job);
   }
 
   private RootGroupSnapshot load(View view) {

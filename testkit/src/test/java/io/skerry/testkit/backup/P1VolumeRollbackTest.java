@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.AccessChanges;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.error.SkerryException;
@@ -17,6 +18,7 @@ import io.skerry.mirror.LinkDirectory;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.mirror.TwoSites;
@@ -103,6 +105,12 @@ class P1VolumeRollbackTest {
     assertEquals(
         List.of("skerry user revoke bob", "skerry share remove '/demo/team plans' user:alice"),
         remedies(site.admin()));
+    assertEquals(
+        List.of(Job.GC),
+        site.admin().cluster().jobs().stream()
+            .filter(BackgroundJob::pausedByRollback)
+            .map(BackgroundJob::name)
+            .toList());
     try (Skerry bob = site.cluster().connect("bob")) {
       assertEquals(List.of("an administrator sees it with: skerry health"), remedies(bob));
     }

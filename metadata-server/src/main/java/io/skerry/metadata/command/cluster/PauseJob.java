@@ -34,7 +34,7 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis)
     if (pause.isNegative() || pause.compareTo(MAX_PAUSE) > 0) {
       throw invalid("A job can be paused for at most 7 days");
     }
-    if (pause.isZero() && job == Job.GC && state.rollback().pausesGarbageCollection()) {
+    if (pause.isZero() && state.rollback().pauses(job)) {
       throw invalid("A rollback has paused garbage collection; see: skerry health");
     }
     if (pause.isZero()) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.Job;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,6 +37,10 @@ public record Rollback(
 
   public boolean pausesGarbageCollection() {
     return !evidence.isEmpty();
+  }
+
+  public boolean pauses(Job job) {
+    return job == Job.GC && pausesGarbageCollection();
   }
 
   /// Returns a copy in which the matching lost revocations are settled.

@@ -32,7 +32,8 @@ final class JobCalls {
       reply.addJobs(
           JobInfo.newBuilder()
               .setJob(WireEnum.JOB.encode(job))
-              .setPausedMillis(remainingPause.toMillis()));
+              .setPausedMillis(remainingPause.toMillis())
+              .setPausedByRollback(rows.rollback().pauses(job)));
     }
     return reply.build();
   }

@@ -28,11 +28,15 @@ public final class JobList extends AdminCommand {
       return;
     }
     Table table = new Table("JOB", "STATE", "DESCRIPTION");
-    jobs.forEach(job -> table.row(job.name().label(), state(job.pausedFor()), job.description()));
+    jobs.forEach(job -> table.row(job.name().label(), state(job), job.description()));
     table.print(terminal());
   }
 
-  private static String state(Duration paused) {
+  private static String state(BackgroundJob job) {
+    if (job.pausedByRollback()) {
+      return "paused by a rollback (see skerry health)";
+    }
+    Duration paused = job.pausedFor();
     return paused.isZero() ? "enabled" : "paused for " + paused.plusMinutes(1).toMinutes() + " min";
   }
 }

@@ -6,5 +6,7 @@ import java.time.Duration;
 /// A background job, which an administrator can pause.
 ///
 /// @param description human-readable purpose
-/// @param pausedFor remaining pause; zero if the job is not paused
-public record BackgroundJob(Job name, String description, Duration pausedFor) {}
+/// @param pausedFor remaining pause; zero if no administrator has paused the job
+/// @param pausedByRollback whether it is paused until [Rollbacks#acknowledge] is called
+public record BackgroundJob(
+    Job name, String description, Duration pausedFor, boolean pausedByRollback) {}

@@ -447,7 +447,10 @@ public final class AdminCalls implements ClusterAdmin {
                     .map(
                         job ->
                             new BackgroundJob(
-                                job, job.description(), Duration.ofMillis(info.getPausedMillis())))
+                                job,
+                                job.description(),
+                                Duration.ofMillis(info.getPausedMillis()),
+                                info.getPausedByRollback()))
                     .stream())
         .toList();
   }

@@ -24,10 +24,12 @@ function JobAction({ job: { name, pausedForMillis }, onChange }) {
   return html`<${Button} small kind="ghost" icon=${icon} label="${title} ${name}" onClick=${onClick}>${title}<//>`;
 }
 
-const state = ({ pausedForMillis }) =>
-  pausedForMillis
+function state({ pausedForMillis, pausedByRollback }) {
+  if (pausedByRollback) return html`<${Badge} tone="warn">Paused by a rollback<//>`;
+  return pausedForMillis
     ? html`<${Badge} tone="warn">Paused for ${duration(pausedForMillis)}<//>`
     : html`<${Badge} tone="ok">Enabled<//>`;
+}
 
 export function Jobs() {
   const query = useQuery('/api/jobs', {}, { every: 10_000 });
