@@ -24,7 +24,11 @@ public record StandaloneTarget(String site, Set<String> nodes) {
       return namespace;
     }
     Namespace lowered =
-        namespace.withErasureRule(Optional.empty()).withAsyncSites(List.of()).withReplicas(1, 1);
+        namespace
+            .withErasureRule(Optional.empty())
+            .withAsyncSites(List.of())
+            .withReplicas(1, 1)
+            .withMinSites(1);
     return (sites.isUnconstrained()
             ? lowered
             : lowered.withSites(new SiteReplicas(List.of(site)), 1))
@@ -47,6 +51,9 @@ public record StandaloneTarget(String site, Set<String> nodes) {
           before.sites().isUnconstrained()
               ? "replicas=" + before.replicas()
               : "sites=" + before.sites());
+    }
+    if (before.minSites() > 1) {
+      changed.add("min-sites=" + before.minSites());
     }
     if (!before.asyncSites().isEmpty()) {
       changed.add("async-sites=" + String.join(",", before.asyncSites()));

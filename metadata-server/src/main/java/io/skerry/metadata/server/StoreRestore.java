@@ -23,6 +23,7 @@ import io.skerry.store.StoreKeys.BackupKey;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,7 @@ final class StoreRestore {
                   "servers",
                       backup.overview().peers().stream()
                           .filter(Peer::isActive)
+                          .sorted(Comparator.comparing(Peer::tieBreaker))
                           .map(StoreRestore::describe)
                           .toList(),
                   "storageName", backup.overview().reusableName(Role.STORAGE),

@@ -144,6 +144,9 @@ class StoreRestoredRowsTest {
     assertEquals(Optional.of(single), rows.transform(coded));
     assertEquals(
         Optional.of(single.withSites(SiteReplicas.parse("a=1"), 1)), rows.transform(stretched));
+    var twoSites = single.withReplicas(2, 1).withMinSites(2);
+    assertEquals(Optional.of(single), rows.transform(twoSites));
+    assertTrue(TARGET.warning(twoSites).orElseThrow().endsWith("replicas=2 min-sites=2"));
     assertEquals(Optional.of(elsewhere), rows.transform(elsewhere));
     assertEquals(Optional.empty(), TARGET.warning(single));
     assertEquals(

@@ -105,8 +105,17 @@ public final class BackupRestore extends Subcommand {
       description = "A metadata server of a cluster, as for skerry init; repeat for each.")
   private List<String> metadata = List.of();
 
+  @Option(
+      names = "--tie-breaker",
+      paramLabel = "NAME=HOST[:PORT]@SITE",
+      description = "The tie-breaker of a stretched cluster, as for skerry init.")
+  private Optional<String> tieBreaker = Optional.empty();
+
   @Override
   public Integer call() throws IOException {
+    if (metadata.isEmpty() && tieBreaker.isPresent()) {
+      throw CommandException.usage("--tie-breaker needs --metadata for the other servers");
+    }
     if (!metadata.isEmpty() && (host.isPresent() || port.isPresent())) {
       throw CommandException.usage("--host and --port cannot be combined with --metadata");
     }
@@ -138,7 +147,7 @@ public final class BackupRestore extends Subcommand {
           "a backup file holds only metadata; specify the new metadata servers with --metadata,"
               + " or the URL of a store");
     }
-    NewCluster cluster = InitialServers.cluster(context(), directory, metadata);
+    NewCluster cluster = newCluster();
     RegisteredIdentity admin = cluster.restore(file, context().localPath(masterKey));
     printRestored(cluster.dir());
     InitialServers.printNextSteps(terminal(), cluster, admin);
@@ -165,12 +174,17 @@ public final class BackupRestore extends Subcommand {
   }
 
   private void restoreCluster() throws IOException {
-    NewCluster cluster = InitialServers.cluster(context(), directory, metadata);
+    NewCluster cluster = newCluster();
     Path admin = cluster.restore(source(), new Progress());
     printRestored(cluster.dir());
     InitialServers.printStartCommands(terminal(), cluster);
     printLine("then join storage nodes and workers under new names; the old ones were removed");
     printFinalSteps(admin);
+  }
+
+  private NewCluster newCluster() {
+    return InitialServers.cluster(
+        context(), directory, InitialServers.servers(metadata, tieBreaker));
   }
 
   private StoreBackupSource source() {

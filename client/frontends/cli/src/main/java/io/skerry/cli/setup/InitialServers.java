@@ -42,16 +42,19 @@ final class InitialServers {
   private String directory = "skerry";
 
   NewCluster cluster(CommandContext context) {
-    return create(context, directory, servers());
+    return cluster(context, directory, servers(metadata, tieBreaker));
   }
 
-  /// @param metadata the values of `--metadata`
-  static NewCluster cluster(CommandContext context, String directory, List<String> metadata) {
-    return create(context, directory, parse(metadata));
+  static NewCluster cluster(
+      CommandContext context, String directory, List<NewCluster.Server> servers) {
+    return new NewCluster(
+        new MetadataTool(context.serverJvm()), context.normalizedPath(directory), servers);
   }
 
-  List<NewCluster.Server> servers() {
-    List<NewCluster.Server> servers = parse(metadata);
+  /// Parses the values of `--metadata` and `--tie-breaker`.
+  static List<NewCluster.Server> servers(List<String> metadata, Optional<String> tieBreaker) {
+    List<NewCluster.Server> servers =
+        metadata.stream().map(it -> parseServer(it, /* tieBreaker= */ false)).toList();
     if (tieBreaker.isEmpty()) {
       return servers;
     }
@@ -62,16 +65,6 @@ final class InitialServers {
           "--tie-breaker needs a site without other servers, as in m3=HOST@c");
     }
     return Stream.concat(servers.stream(), Stream.of(added)).toList();
-  }
-
-  private static NewCluster create(
-      CommandContext context, String directory, List<NewCluster.Server> servers) {
-    return new NewCluster(
-        new MetadataTool(context.serverJvm()), context.normalizedPath(directory), servers);
-  }
-
-  private static List<NewCluster.Server> parse(List<String> metadata) {
-    return metadata.stream().map(it -> parseServer(it, /* tieBreaker= */ false)).toList();
   }
 
   private static NewCluster.Server parseServer(String text, boolean tieBreaker) {

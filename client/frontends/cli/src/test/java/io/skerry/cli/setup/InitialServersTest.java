@@ -6,15 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.provision.join.NewCluster;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
 class InitialServersTest {
   private static List<NewCluster.Server> servers(String tieBreaker) {
-    InitialServers options = new InitialServers();
-    new CommandLine(options)
-        .parseArgs("--metadata=m1=h1@a", "--metadata=m2=h2@b", "--tie-breaker=" + tieBreaker);
-    return options.servers();
+    return InitialServers.servers(List.of("m1=h1@a", "m2=h2@b"), Optional.of(tieBreaker));
   }
 
   @Test
