@@ -3,11 +3,13 @@ package io.skerry.hadoop;
 import io.skerry.client.Skerry;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.TokenAccess;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.security.token.SecretManager.InvalidToken;
@@ -17,8 +19,6 @@ import org.apache.hadoop.security.token.TokenRenewer;
 /// Renews and cancels delegation tokens on behalf of the resource manager. Needs only the token,
 /// with no identity or configuration of its own.
 public final class SkerryTokenRenewer extends TokenRenewer {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
   @Override
   public boolean handleKind(Text kind) {
     return SkerryTokenIdentifier.KIND.equals(kind);
@@ -35,7 +35,11 @@ public final class SkerryTokenRenewer extends TokenRenewer {
   /// @return the expiry time in milliseconds since the epoch
   @Override
   public long renew(Token<?> token, Configuration configuration) throws IOException {
-    return login(token).expiresAt().toEpochMilli();
+    try (Skerry skerry = Skerry.connect(login(token))) {
+      // The response announces the mirror partners, which are needed after a failover.
+      var unused = skerry.cluster().whoAmI();
+      return skerry.credentialsExpireAt().toEpochMilli();
+    }
   }
 
   /// Revokes the token. Does nothing if it is already invalid, or if it was forwarded and is
@@ -45,14 +49,20 @@ public final class SkerryTokenRenewer extends TokenRenewer {
     if (DelegationTokens.isForwarded(token)) {
       return;
     }
-    TokenLogin login;
+    ClientConfig config;
     try {
-      login = login(token);
+      config = login(token);
     } catch (InvalidToken e) {
       return;
     }
-    try (Skerry skerry = Skerry.connect(ClientConfig.ofToken(login))) {
-      var unused = skerry.cluster().credentials().revoke(CredentialKind.TOKEN, login.id());
+    try (Skerry skerry = Skerry.connect(config)) {
+      String id = ((TokenLogin) config.login().orElseThrow()).id();
+      var revocation = skerry.cluster().credentials().revoke(CredentialKind.TOKEN, id);
+      if (!revocation.primarySites().isEmpty()) {
+        throw new IOException(
+            "token %s remains valid at the mirror's primary, site %s, until it is revoked there"
+                .formatted(id, revocation.primarySites().get(0)));
+      }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -60,9 +70,12 @@ public final class SkerryTokenRenewer extends TokenRenewer {
     }
   }
 
-  private static TokenLogin login(Token<?> token) throws IOException {
+  private static ClientConfig login(Token<?> token) throws IOException {
     try {
-      return TokenLogin.login(DelegationTokens.text(token), TIMEOUT);
+      return TokenAccess.logIn(
+          DelegationTokens.text(token), Optional.empty(), ProcessEnvironment.ofProcess());
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
         throw (InvalidToken) new InvalidToken(String.valueOf(e.getMessage())).initCause(e);

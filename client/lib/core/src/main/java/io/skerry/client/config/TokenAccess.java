@@ -89,18 +89,29 @@ public final class TokenAccess {
   public static ClientConfig config(
       String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {
-      return config(
-          AccessToken.parse(token).joinToken().cluster(),
-          token,
-          (partner, timeout) ->
-              partner.isPresent()
-                  ? TokenLogin.login(token, partner.get(), timeout)
-                  : TokenLogin.login(token, timeout),
-          cluster,
-          environment);
+      return logIn(token, cluster, environment);
     } catch (SkerryException | IllegalArgumentException e) {
       throw new ConfigurationException(source + ": " + e.getMessage());
     }
+  }
+
+  /// Like [#config], for a caller that distinguishes failures.
+  ///
+  /// @throws SkerryException TOKEN_REFUSED if the token is expired or revoked; UNAVAILABLE if no
+  ///   server responds
+  /// @throws IllegalArgumentException if the token is malformed
+  public static ClientConfig logIn(
+      String token, Optional<String> cluster, ProcessEnvironment environment)
+      throws SkerryException {
+    return config(
+        AccessToken.parse(token).joinToken().cluster(),
+        token,
+        (partner, timeout) ->
+            partner.isPresent()
+                ? TokenLogin.login(token, partner.get(), timeout)
+                : TokenLogin.login(token, timeout),
+        cluster,
+        environment);
   }
 
   /// @param issuer the ID of the credential's cluster
