@@ -784,8 +784,7 @@ final class RemoteFileSystem implements FileSystem {
       return type.cast(source);
     }
     if (type == NamespaceSite.Source.class) {
-      NamespaceSite.Source source =
-          path -> new NamespaceSite(cluster, cluster, List.of(), this, () -> true);
+      NamespaceSite.Source source = path -> new NamespaceSite(cluster, List.of(), this, () -> true);
       return type.cast(source);
     }
     if (type == Gateway.class) {

@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 /// end that keeps inode IDs, versions or cursors uses [#files], because they mean nothing to
 /// another cluster. Thread-safe.
 ///
-/// @param cluster the cluster's ID
 /// @param name the cluster's site name, or its ID if the client has learned none
 /// @param handovers those that led to this cluster, oldest first; empty if the client does not
 ///   follow mirrors
@@ -19,11 +18,7 @@ import java.util.function.BooleanSupplier;
 ///   only from its first response.
 /// @param current tests whether the client knows of no later handover, without a request
 public record NamespaceSite(
-    String cluster,
-    String name,
-    List<Handover> handovers,
-    FileSystem files,
-    BooleanSupplier current) {
+    String name, List<Handover> handovers, FileSystem files, BooleanSupplier current) {
   /// The extension of [FileSystem] that implements [#of].
   public interface Source {
     /// Implements [NamespaceSite#of].

@@ -143,7 +143,6 @@ final class RoutingProxy implements InvocationHandler {
     Tenure tenure = target.tenure();
     KnownLocations known = tracker.known();
     return new NamespaceSite(
-        tenure.cluster(),
         known.name(tenure.cluster()),
         Optional.ofNullable(known.routes().get(namespace)).stream()
             .flatMap(route -> route.handovers().stream())

@@ -147,9 +147,7 @@ public final class MetadataRouter {
       String scope, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
       throws CallFailedException {
     var call = new RoutedCall<>(scope, method, request, /* mutation= */ false, deadline);
-    try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
-      return retry(call, wait, new GuardedCall(RouteGuard.NONE, call), /* sentBefore= */ false);
-    }
+    return route(call, RouteGuard.NONE, /* sentBefore= */ false);
   }
 
   public void setGuard(RouteGuard value) {
@@ -166,7 +164,7 @@ public final class MetadataRouter {
     RoutedCall<Q, R> next = call;
     for (int attempt = 0; ; attempt++) {
       try {
-        return route(next);
+        return route(next, guard, /* sentBefore= */ false);
       } catch (CallFailedException e) {
         if (e.code() != ErrorCode.HANDLE_RETIRED || attempt == 2) {
           throw e;
@@ -177,9 +175,10 @@ public final class MetadataRouter {
     }
   }
 
-  private <Q, R> R route(RoutedCall<Q, R> call) throws CallFailedException {
+  private <Q, R> R route(RoutedCall<Q, R> call, RouteGuard by, boolean sentBefore)
+      throws CallFailedException {
     try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
-      return retry(call, wait, new GuardedCall(guard, call), /* sentBefore= */ false);
+      return retry(call, wait, new GuardedCall(by, call), sentBefore);
     }
   }
 
@@ -193,9 +192,7 @@ public final class MetadataRouter {
             call.mutation(),
             deadline,
             call.impersonation());
-    try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
-      return retry(again, wait, new GuardedCall(guard, again), /* sentBefore= */ true);
-    }
+    return route(again, guard, /* sentBefore= */ true);
   }
 
   private <Q, R> R retry(

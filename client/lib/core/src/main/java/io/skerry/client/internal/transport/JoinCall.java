@@ -19,6 +19,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.LocalHost;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Sha256;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
@@ -27,7 +28,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -115,10 +115,8 @@ public final class JoinCall {
         it -> it.setDeviceId(device.secret()));
   }
 
-  private static String hash(String text) throws GeneralSecurityException {
-    return Base64.getUrlEncoder()
-        .encodeToString(
-            MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+  private static String hash(String text) {
+    return Base64.getUrlEncoder().encodeToString(Sha256.of(text));
   }
 
   private JoinRequest.Builder request() throws GeneralSecurityException {
