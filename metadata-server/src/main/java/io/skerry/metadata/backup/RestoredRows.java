@@ -93,7 +93,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
       case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
       case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME, ACTIVITY -> Optional.of(row);
-      case LINKED_ACCOUNT, ACCESS_EXCHANGE, PEER_POLICY -> Optional.of(row);
+      case LINKED_ACCOUNT, ACCESS_EXCHANGE -> Optional.of(row);
       case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);

@@ -78,7 +78,12 @@ public final class AccountRows {
             .setExportedSequence(r.exported().sequence())
             .setExportedDigest(r.exported().digest())
             .setImportedSequence(r.imported().sequence())
-            .setImportedDigest(r.imported().digest());
+            .setImportedDigest(r.imported().digest())
+            .addAllOmissions(r.omissions());
+    if (!r.baseline().equals(AccessExchange.Baseline.NONE)) {
+      row.setBaseline(PolicyMessages.message(r.baseline().policy()))
+          .setBaselineVersion(r.baseline().version());
+    }
     r.notices()
         .forEach(it -> row.addNoticesBuilder().setText(it.text()).setAtMillis(it.atMillis()));
     return row.build();
@@ -92,6 +97,11 @@ public final class AccountRows {
         new AccessExchange.Version(r.getImportedSequence(), r.getImportedDigest()),
         r.getNoticesList().stream()
             .map(it -> new AccessExchange.Notice(it.getText(), it.getAtMillis()))
-            .toList());
+            .toList(),
+        r.getOmissionsList(),
+        r.hasBaseline()
+            ? new AccessExchange.Baseline(
+                PolicyMessages.policy(r.getBaseline()), r.getBaselineVersion())
+            : AccessExchange.Baseline.NONE);
   }
 }

@@ -3,10 +3,8 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.stored.MirroredPolicyRow;
-import io.skerry.proto.stored.PeerPolicyRow;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,7 +26,7 @@ public final class PolicyMessages {
     }
   }
 
-  private static MirroredPolicyRow message(MirroredPolicy policy) {
+  static MirroredPolicyRow message(MirroredPolicy policy) {
     MirroredPolicyRow.Builder row = MirroredPolicyRow.newBuilder();
     policy.settings().texts().forEach((name, value) -> row.addSettings(name + '=' + value));
     return row.setUid(policy.uid())
@@ -37,7 +35,7 @@ public final class PolicyMessages {
         .build();
   }
 
-  private static MirroredPolicy policy(MirroredPolicyRow row) {
+  static MirroredPolicy policy(MirroredPolicyRow row) {
     Map<String, String> texts = new TreeMap<>();
     for (String setting : row.getSettingsList()) {
       int end = setting.indexOf('=');
@@ -48,17 +46,5 @@ public final class PolicyMessages {
         row.getGid(),
         NamespaceRows.roles(row.getRoles()),
         NamespaceSettings.parse(texts));
-  }
-
-  static PeerPolicyRow encode(PeerPolicy row) {
-    return PeerPolicyRow.newBuilder()
-        .setNamespace(row.namespace())
-        .setLink(row.link())
-        .setPolicy(message(row.policy()))
-        .build();
-  }
-
-  static PeerPolicy decode(PeerPolicyRow row) {
-    return new PeerPolicy(row.getNamespace(), row.getLink(), policy(row.getPolicy()));
   }
 }

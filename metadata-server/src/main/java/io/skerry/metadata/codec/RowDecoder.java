@@ -95,7 +95,6 @@ import io.skerry.proto.stored.PackRow;
 import io.skerry.proto.stored.PackUsageRow;
 import io.skerry.proto.stored.PackedChunkRow;
 import io.skerry.proto.stored.PartnerTokenRow;
-import io.skerry.proto.stored.PeerPolicyRow;
 import io.skerry.proto.stored.PeerRow;
 import io.skerry.proto.stored.PendingDeletionRow;
 import io.skerry.proto.stored.PendingReencryptionRow;
@@ -179,7 +178,6 @@ final class RowDecoder {
       case CLUSTER -> cluster(ClusterRow.parseFrom(body));
       case DELETED_NAMESPACE -> DeletionRows.decode(DeletedNamespaceRow.parseFrom(body));
       case LINKED_ACCOUNT -> AccountRows.decode(LinkedAccountRow.parseFrom(body));
-      case PEER_POLICY -> PolicyMessages.decode(PeerPolicyRow.parseFrom(body));
       case ACCESS_EXCHANGE -> AccountRows.decode(AccessExchangeRow.parseFrom(body));
       case DELETED_ACCOUNT -> DeletionRows.decode(DeletedAccountRow.parseFrom(body));
       case NAMESPACE -> NamespaceRows.decode(NamespaceRow.parseFrom(body));

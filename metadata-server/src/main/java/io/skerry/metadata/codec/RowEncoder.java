@@ -70,7 +70,6 @@ import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
@@ -175,7 +174,6 @@ final class RowEncoder {
       case MASTER_KEY -> KeyRows.message((ActiveMasterKey) row);
       case DELETED_NAMESPACE -> DeletionRows.encode((DeletedNamespace) row);
       case LINKED_ACCOUNT -> AccountRows.encode((LinkedAccount) row);
-      case PEER_POLICY -> PolicyMessages.encode((PeerPolicy) row);
       case ACCESS_EXCHANGE -> AccountRows.encode((AccessExchange) row);
       case DELETED_ACCOUNT -> DeletionRows.encode((DeletedAccount) row);
       case NAMESPACE -> NamespaceRows.encode((Namespace) row);

@@ -2,6 +2,7 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.health.HealthNotice;
@@ -74,14 +75,18 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     links.forEach(
         (name, own) -> {
           for (Mirror link : own) {
+            AccessExchange exchange = snapshot.accessExchange(link.namespace(), link.id());
             long recent =
-                snapshot.accessExchange(link.namespace(), link.id()).notices().stream()
+                exchange.notices().stream()
                     .filter(it -> nowMillis - it.atMillis() < IMPORT_WARNING_MILLIS)
                     .count();
-            if (recent > 0) {
+            if (recent > 0 || !exchange.omissions().isEmpty()) {
+              String state =
+                  exchange.omissions().isEmpty()
+                      ? "has " + recent + " new import notice(s)"
+                      : "omits shares or credentials";
               String text =
-                  "mirror %1$s has %2$d new import notice(s); see: skerry mirror status %1$s"
-                      .formatted(link.name(), recent);
+                  "mirror %1$s %2$s; see: skerry mirror status %1$s".formatted(link.name(), state);
               lines.add(
                   new HealthNotice(
                       NoticeCode.MIRROR_ACCOUNTS_DIFFER, Subject.namespace(name), text));

@@ -89,7 +89,6 @@ import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
@@ -419,7 +418,9 @@ public final class SampleRows {
               "id",
               new AccessExchange.Version(1, "e"),
               new AccessExchange.Version(2, "i"),
-              List.of(new AccessExchange.Notice("n", 3))),
+              List.of(new AccessExchange.Notice("n", 3)),
+              List.of("o"),
+              new AccessExchange.Baseline(MirroredPolicy.INITIAL, 4)),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
           new SiteName("paris"),
           new MirrorPartner(
@@ -503,7 +504,6 @@ public final class SampleRows {
           new DirectoryQuota(
               3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17, 17),
           new Counter(Counter.Kind.INODE, 3, Long.MAX_VALUE),
-          new PeerPolicy(3, "link", MirroredPolicy.INITIAL),
           new ClusterIdentity("skerry-test", 0xabcdef012345L, 1, 2),
           new Namespace(
               3,

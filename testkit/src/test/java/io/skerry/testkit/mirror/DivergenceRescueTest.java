@@ -2,21 +2,26 @@ package io.skerry.testkit.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.AclEntry;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.SnapshotDiff;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.namespace.DivergenceRescue;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -139,6 +144,48 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals("alice 640 from a", show(copy));
     put(copy, "from a", "bob", 0666);
     assertEquals("alice 640 from a", show(b + rescue("common").copies().get("both")));
+  }
+
+  @Test
+  void narrowerPermissionsPrevail() throws IOException {
+    for (String root : List.of(a, b)) {
+      mkdir(root + "shared", "alice", 0750);
+      for (String name : List.of("shared/both", "shared/edited", "shared/moved")) {
+        put(root + name, name, "alice", 0600);
+      }
+      files.shares().add(root + "shared", "user:bob", NamespaceRole.READER, _ -> {});
+    }
+    putBoth("chmod", "renamed", "rewritten");
+    files.shares().remove(files.shares().list(a + "shared").getFirst(), _ -> {});
+    files.setMode(a, files.stat(a).mode() & ~02);
+    files.setMode(a + "chmod", 0600);
+    files.rename(a + "renamed", a + "renamed2", false);
+    edit(a + "shared/edited", "from a");
+    edit(a + "rewritten", "from a");
+    files.setMode(a + "rewritten", 0440);
+    List<AclEntry> twoReaders = new ArrayList<>(BOB_READS);
+    twoReaders.add(2, new AclEntry(AclEntry.Tag.USER, "7777", 4));
+    files.attributes().setAcl(b + "shared/both", twoReaders);
+    files.setMode(b + "chmod", 0644);
+    files.setMode(b + "renamed", 0600);
+    files.setMode(b + "rewritten", 0600);
+    edit(b + "shared/edited", "from b");
+    files.rename(b + "shared/moved", b + "shared/moved2", false);
+
+    DivergenceRescue.Result result = merge();
+
+    assertEquals(Set.of("shared/edited"), result.copies().keySet());
+    assertEquals(List.of(), result.unapplied());
+    assertEquals(files.stat(a).mode(), files.stat(b).mode());
+    assertEquals("alice 600 chmod", show(b + "chmod"));
+    assertEquals("alice 600 renamed", show(b + "renamed2"));
+    assertEquals("alice 400 from a", show(b + "rewritten"));
+    for (String name : List.of("shared", "shared/both", "shared/edited", "shared/moved2")) {
+      FileAcls acls = files.attributes().acl(b + name);
+      assertFalse((acls.access() + " " + acls.defaults()).contains("bob"), name);
+    }
+    twoReaders.remove(1);
+    assertEquals(twoReaders, files.attributes().acl(b + "shared/both").access());
   }
 
   @Test

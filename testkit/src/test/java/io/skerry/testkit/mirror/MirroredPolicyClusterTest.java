@@ -23,6 +23,9 @@ import io.skerry.client.PosixUser;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirroredAccess;
+import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Bucket;
@@ -30,9 +33,14 @@ import io.skerry.client.s3.ContentTag;
 import io.skerry.client.s3.ObjectMetadata;
 import io.skerry.client.s3.ObjectWriter;
 import io.skerry.client.s3.WriteCondition;
+import io.skerry.metadata.store.Directories;
+import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.MirrorPairing;
+import io.skerry.mirror.SiteOperations;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.sync.namespace.SnapshotReplicator;
@@ -40,6 +48,7 @@ import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,6 +182,142 @@ class MirroredPolicyClusterTest {
     sites.stopService(link);
   }
 
+  private static void share(Site site, String directory, String grantee) throws IOException {
+    files(site).createDirectories(directory, 0700);
+    write(files(site), directory + "/f", directory);
+    files(site).shares().add(directory, grantee, READER, _ -> {});
+  }
+
+  private static void unshare(Site site, String directory) throws IOException {
+    files(site).shares().remove(files(site).shares().list(directory).getFirst(), _ -> {});
+  }
+
+  private static List<String> shared(Site site, String namespace) throws IOException {
+    return files(site).shares().list("/" + namespace).stream()
+        .flatMap(it -> it.path().stream())
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void failbackMergesTheAccessOfBothSites() throws IOException {
+    Path link = sites.mirror("back");
+    admin(paris).grantRole("back", "user:alice", WRITER);
+    admin(paris).grantRole("back", "user:mallory", READER);
+    for (String name : List.of("kept", "gone-a", "gone-b")) {
+      share(paris, "/back/" + name, "user:bob");
+    }
+    runOnce(link);
+    // The service exports this removal, and is cut off before it can deliver it.
+    admin(paris).grantRole("back", "user:mallory", NONE);
+    MirrorLink row = paris.link("back");
+    String point = row.recoveryPoint().orElseThrow().snapshot();
+    admin(paris)
+        .mirroredAccess()
+        .export("back", row.id(), new MirroredAccess.Selection(0, point, false));
+    var _ = TwoSites.at(lyon, link).failover(false);
+
+    unshare(paris, "/back/gone-a");
+    share(paris, "/back/new-a", "user:bob");
+    admin(paris).createUser("isolated", 5_001, List.of());
+    admin(paris).grantRole("back", "user:isolated", READER);
+    admin(paris).grantRole("back", "user:alice", NamespaceRole.OWNER);
+    admin(paris).updateNamespace("back", NamespaceSettings.of(QUOTA_BYTES, 500_000L));
+    unshare(lyon, "/back/gone-b");
+    share(lyon, "/back/new-b", "user:bob");
+    write(files(lyon), "/back/gone-a/later", "text");
+    files(lyon).rename("/back/kept", "/back/moved", false);
+    admin(lyon).grantRole("back", "user:alice", READER);
+    admin(lyon).updateNamespace("back", NamespaceSettings.of(TRASH, Duration.ofDays(3)));
+    var _ = TwoSites.at(paris, link).failback();
+    String result = TwoSites.at(lyon, link).failback().message();
+    runOnce(link);
+
+    for (Site site : List.of(paris, lyon)) {
+      NamespaceStatus namespace = admin(site).namespace("back");
+      assertEquals(READER, namespace.roles().get("user:alice"));
+      assertEquals(READER, namespace.roles().get("user:isolated"));
+      assertFalse(namespace.roles().toString().contains("mallory"), namespace::toString);
+      assertEquals(500_000, namespace.settings().get(QUOTA_BYTES));
+      assertEquals(Duration.ofDays(3), namespace.settings().get(TRASH));
+      assertEquals(List.of("/back/moved", "/back/new-a", "/back/new-b"), shared(site, "back"));
+      assertEquals("/back/new-a", read(as(site, "bob"), "/back/new-a/f"));
+      assertDenied(site, "alice", "/back/gone-a/f");
+      assertEquals(0700, files(site).stat("/back/gone-a").mode());
+    }
+    assertTrue(result.contains("user:alice: reader (conflict: owner at a, reader at b)"), result);
+    assertTrue(result.contains("share of /back/new-a with user:bob: reader"), result);
+    assertFalse(result.contains("not merged"), result);
+  }
+
+  @Test
+  void failbackMistakesNoRollbackForAChange(@TempDir Path directory) throws IOException {
+    Path link = sites.mirror("old");
+    admin(paris).grantRole("old", "user:alice", READER);
+    admin(paris).grantRole("old", "user:mallory", READER);
+    share(paris, "/old/removed", "user:bob");
+    runOnce(link);
+    Path data = paris.cluster().server("m1").directory().resolve("data");
+    paris.cluster().kill("m1");
+    Directories.copy(data, directory.resolve("copy"));
+    paris.cluster().restart("m1");
+    admin(paris).grantRole("old", "user:alice", NONE);
+    unshare(paris, "/old/removed");
+    share(paris, "/old/added", "user:bob");
+    runOnce(link);
+    paris.cluster().kill("m1");
+    Files.move(data, directory.resolve("lost"));
+    Files.move(directory.resolve("copy"), data);
+    paris.cluster().restart("m1");
+
+    admin(paris).grantRole("old", "user:mallory", NONE);
+    assertThrows(IOException.class, () -> runOnce(link));
+    var _ = TwoSites.at(lyon, link).failover(false);
+    var _ = TwoSites.at(paris, link).failback();
+    assertTrue(TwoSites.at(lyon, link).failback().complete());
+    runOnce(link);
+
+    for (Site site : List.of(paris, lyon)) {
+      assertEquals(List.of("/old/added"), shared(site, "old"));
+      String roles = admin(site).namespace("old").roles().toString();
+      assertFalse(roles.contains("alice") || roles.contains("mallory"), roles);
+    }
+  }
+
+  @Test
+  void longPathsAreCarriedOrReported() throws IOException {
+    Path link = sites.mirror("deep");
+    String directory = "/deep" + ("/" + "d".repeat(250)).repeat(15);
+    share(paris, directory, "user:bob");
+    share(paris, "/deep/short", "user:bob");
+    runOnce(link);
+    assertEquals(directory, read(as(lyon, "bob"), directory + "/f"));
+    assertEquals(List.of(), lyon.link("deep").status().omissions());
+
+    // Together, these exceed what a document may spend on long paths.
+    String top = "/deep/top";
+    files(paris).createDirectory(top, 0755);
+    for (int i = 0; i < 40; i++) {
+      share(paris, top + '/' + i, "user:bob");
+    }
+    for (int i = 0; i < 4; i++) {
+      String below = "/deep/next" + directory.substring("/deep".length());
+      files(paris).createDirectories(below, 0755);
+      files(paris).rename(top, below + "/top", false);
+      files(paris).rename("/deep/next", top, false);
+    }
+    runOnce(link);
+    MirrorLink replica = lyon.link("deep");
+    assertTrue(replica.status().omissions().getFirst().contains("too long"));
+    assertTrue(admin(lyon).health().toString().contains("mirror deep omits"));
+    assertTrue(
+        ChangePreview.of(
+                lyon.admin(), List.of(replica), SiteOperations.Change.FAILOVER, false, false)
+            .toString()
+            .contains("not mirrored: the shares"));
+    assertEquals("/deep/short", read(as(lyon, "bob"), "/deep/short/f"));
+  }
+
   @Test
   void settingsQuotasAndObjectsSurviveAFailover() throws IOException {
     Path link = sites.mirror("apps");
@@ -303,7 +448,9 @@ class MirroredPolicyClusterTest {
     var _ = TwoSites.at(paris, link).switchover();
     files(lyon).snapshots().delete("books", "closing");
     files(lyon).snapshots().create("books", "moved");
-    await().atMost(TIMEOUT).until(() -> snapshots(paris, "books").equals(snapshots(lyon, "books")));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertEquals(snapshots(lyon, "books"), snapshots(paris, "books")));
     sites.stopService(link);
   }
 

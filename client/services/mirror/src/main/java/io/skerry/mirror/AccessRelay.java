@@ -184,7 +184,8 @@ final class AccessRelay {
     if (logged.size() > MAX_LOGGED) {
       logged.clear();
     }
-    result.notices().stream()
+    Stream.concat(
+            result.notices().stream(), result.omissions().stream().map(it -> "not mirrored: " + it))
         .filter(logged::add)
         .forEach(it -> link.log().accept("at " + from.peer().siteName() + ", " + it));
   }

@@ -89,6 +89,7 @@ public record ChangePreview(
     } else if (change != Change.FAILOVER && !isRunning(link)) {
       warnings.add("no service is reporting; start skerry mirror run, or run this on its machine");
     }
+    link.status().omissions().forEach(it -> warnings.add("not mirrored: " + it));
     unequalNames(link).ifPresent(warnings::add);
     return new LinkPreview(
         link.name(), refusal(link, change, force), effect(link, change, promotes), loss, warnings);

@@ -1,6 +1,8 @@
 package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirroredAccess;
+import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
@@ -11,6 +13,7 @@ import io.skerry.sync.namespace.DivergenceRescue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -109,19 +112,38 @@ final class RoleChanges {
       primary.preserve(before);
     }
     String site = link.rows().site(side);
+    // Removals and quotas must precede the files, and the shares of new directories follow them.
+    Set<String> policy = new LinkedHashSet<>(mergePolicy(old, primary).notices());
     DivergenceRescue.Result result =
         DivergenceRescue.run(old.tree(), base, last, primary.tree(), site);
+    MirroredAccess.Imported shares = mergePolicy(old, primary);
+    policy.addAll(shares.notices());
     return "\nthe files of %s remain in its snapshot %s".formatted(site, last)
         + (merges
             ? "\nits changes were merged; the snapshot %s at %s has the earlier state"
                 .formatted(before, link.rows().site(side.other()))
             : "")
+        + section("roles, shares and settings that changed at " + site, List.copyOf(policy))
+        + (shares.omissions().isEmpty()
+            ? ""
+            : section("shares that were not merged", shares.omissions()))
         + section("conflict copies", result.copies().values().stream().toList())
         + section(
             "changes that were not applied",
             result.unapplied().stream()
                 .map(it -> it.kind().name().toLowerCase(Locale.ROOT) + ' ' + it.path())
                 .toList());
+  }
+
+  private static MirroredAccess.Imported mergePolicy(LinkSide old, LinkSide primary)
+      throws SkerryException {
+    MirrorLink from = old.row();
+    MirrorLink to = primary.row();
+    String snapshot = to.recoveryPoint().map(MirrorRecoveryPoint::snapshot).orElse("");
+    MirroredAccess.Document document =
+        old.access()
+            .export(from.namespace(), from.id(), new MirroredAccess.Selection(0, snapshot, true));
+    return primary.access().apply(to.namespace(), to.id(), document, Set.of());
   }
 
   private static String section(String title, List<String> lines) {

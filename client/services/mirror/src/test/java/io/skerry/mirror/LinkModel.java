@@ -28,7 +28,14 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
   private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
       new MirrorLink.Status(
-          MirrorReport.IN_SYNC, Optional.empty(), false, "", 0, Instant.EPOCH, List.of());
+          MirrorReport.IN_SYNC,
+          Optional.empty(),
+          false,
+          "",
+          0,
+          Instant.EPOCH,
+          List.of(),
+          List.of());
 
   record Site(MirrorLink row, int tree) {}
 

@@ -27,6 +27,7 @@ final class TakeoverTest {
             service,
             0,
             Instant.EPOCH,
+            List.of(),
             List.of());
     return new MirrorLink(
         "data",

@@ -7,7 +7,6 @@ import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.mirror.AccessExchange;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -32,7 +31,6 @@ public record UnregisterNamespace(long nowMillis, DeletedNamespace deleted) impl
     state.delete(row.key());
     state.scanAll(RetiredKey.of(row.id())).forEach(key -> state.delete(key.key()));
     state.scanAll(AccessExchange.of(row.id())).forEach(it -> state.delete(it.key()));
-    state.scanAll(PeerPolicy.of(row.id())).forEach(it -> state.delete(it.key()));
     MetadataGroups.resetIfUnused(state, row.group());
     ReplicatedGroups.closeUnused(state);
     for (Credential credential : state.scanAll(Credential.all())) {

@@ -74,7 +74,7 @@ public final class MirrorGuard {
     // A frozen side is read-only for everybody, which the caller reports.
     boolean source =
         own.role() == Role.PRIMARY || (own.role() == Role.FROZEN && !effect.writesFiles());
-    if (source && !ServiceTransitions.isFailingBack(own)) {
+    if (source && !own.isFailingBack()) {
       throw notPermitted(
           "The service of mirror %s can only read here, unless an administrator requests a failback"
               .formatted(own.name()));

@@ -77,11 +77,6 @@ record ServiceTransitions(Mirror link, MirrorConfig next, Optional<MirrorConfig>
         .isPresent();
   }
 
-  /// Returns whether the service may change the files of a primary, to merge those of the old one.
-  static boolean isFailingBack(Mirror link) {
-    return link.promotion().demotionRequested() && isPending(link.config(), Request.Kind.FAILBACK);
-  }
-
   private static boolean isPending(MirrorConfig config, Request.Kind kind) {
     return config.pendingRoleChange().isPresent() && config.request().orElseThrow().kind() == kind;
   }

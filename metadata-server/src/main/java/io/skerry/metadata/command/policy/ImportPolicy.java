@@ -2,9 +2,10 @@ package io.skerry.metadata.command.policy;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.mirror.AccessExchange;
+import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
@@ -17,7 +18,6 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +26,10 @@ import java.util.stream.Stream;
 /// Applies the policy of a mirror link's other side in the root group. Outcome: the namespace ID.
 ///
 /// @param link this side
-/// @param policy with this cluster's IDs
-/// @param seenByPeer see [MirroredPolicy.Merge]; unused for a one-way link
+/// @param received with this cluster's IDs; becomes this side's baseline
+/// @param seenByPeer see [MirroredPolicy.Merge]; unused at a replica
 public record ImportPolicy(
-    long nowMillis, Mirror link, MirroredPolicy policy, MirroredPolicy seenByPeer)
-    implements Command {
+    long nowMillis, Mirror link, Baseline received, MirroredPolicy seenByPeer) implements Command {
   /// Above the limits of one side, because a two-way link merges two.
   private static final int MAX_ENTRIES = 4 * SetShare.MAX_SHARES;
 
@@ -43,7 +42,7 @@ public record ImportPolicy(
 
   /// Returns the rows that the command would change.
   public List<Row> changes(StateReader state) throws RejectedException {
-    Roles roles = policy.roles();
+    Roles roles = received.policy().roles();
     if (roles.defaultRole() == NamespaceRole.OWNER
         || roles.users().size()
                 + roles.groups().size()
@@ -53,29 +52,34 @@ public record ImportPolicy(
       throw RejectedException.invalid("The other side of the mirror has sent invalid roles");
     }
     Namespace row = state.require(Namespace.key(link.namespace()), ErrorCode.STALE);
-    List<Row> rows = new ArrayList<>();
-    if (link.role() == MirrorConfig.Role.PEER) {
-      var received = new PeerPolicy(row.id(), link.id(), policy);
-      MirroredPolicy seen = PeerPolicy.orInitial(state.get(received.key()));
-      var merge = new MirroredPolicy.Merge(StoredSettings.mirrored(row), seen, policy, seenByPeer);
-      rows.add(received);
-      rows.add(with(row, merge.result()));
+    AccessExchange exchange =
+        AccessExchange.orEmpty(
+            state.get(AccessExchange.key(row.id(), link.id())), row.id(), link.id());
+    var merge =
+        new MirroredPolicy.Merge(
+            StoredSettings.mirrored(row),
+            exchange.baseline().policy(),
+            received.policy(),
+            seenByPeer);
+    Baseline baseline = received;
+    Namespace next;
+    if (link.role() != MirrorConfig.Role.REPLICA) {
+      next = with(row, link.role() == MirrorConfig.Role.PEER ? merge.twoWay() : merge.failback());
     } else {
-      rows.add(atReplica(row));
+      boolean copied = link.snapshots().recoveryPoint().isPresent();
+      // The initial copy passes through the primary's old snapshots, with their old permissions.
+      Roles closed =
+          Roles.OPEN.withDefaultRole(NamespaceRole.NONE).withAudience(Collections.emptySet());
+      if (!copied) {
+        baseline = new Baseline(new MirroredPolicy(0, 0, closed, received.policy().settings()), 0);
+      }
+      // The schedule that a former primary still has is the link's, but a new replica's is its own.
+      HistoryPolicy own = row.replicaSchedule().orElse(copied ? HistoryPolicy.NONE : row.history());
+      next = withOwnSchedule(with(row, baseline.policy()), own);
     }
-    return rows.stream().filter(it -> state.get(it.key()).filter(it::equals).isEmpty()).toList();
-  }
-
-  private Namespace atReplica(Namespace row) {
-    boolean copied = link.snapshots().recoveryPoint().isPresent();
-    // The schedule that a former primary still has is the link's, but a new replica's is its own.
-    HistoryPolicy own = row.replicaSchedule().orElse(copied ? HistoryPolicy.NONE : row.history());
-    // The initial copy passes through the primary's old snapshots, with their old permissions.
-    Roles closed =
-        Roles.OPEN.withDefaultRole(NamespaceRole.NONE).withAudience(Collections.emptySet());
-    Namespace next =
-        with(row, copied ? policy : new MirroredPolicy(0, 0, closed, policy.settings()));
-    return withOwnSchedule(next, own);
+    return Stream.<Row>of(next, exchange.withBaseline(baseline))
+        .filter(it -> state.get(it.key()).filter(it::equals).isEmpty())
+        .toList();
   }
 
   /// Returns a replica's row with its own schedule, which no other may shorten.

@@ -60,7 +60,7 @@ public final class NamespacePurgePlanner {
       // Removed with their session.
       case SESSION, OUTCOME, ALLOCATION, LOCK, LOCK_FENCE, WRITE_DELEGATIONS, USED_INODES -> false;
       // Removed or revoked by UnregisterNamespace.
-      case RETIRED_KEY, CREDENTIAL, TOKEN, USER, ACCESS_EXCHANGE, PEER_POLICY -> false;
+      case RETIRED_KEY, CREDENTIAL, TOKEN, USER, ACCESS_EXCHANGE -> false;
       // Not part of a namespace.
       case LINKED_ACCOUNT -> false;
       case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;

@@ -14,13 +14,21 @@ import java.util.Optional;
 /// The root group's record of the access documents that one side of a link has sent and received.
 ///
 /// @param notices what imports did differently from the source, oldest first
+/// @param omissions the shares and credentials that the source left out of its last document
 public record AccessExchange(
-    int namespace, String link, Version exported, Version imported, List<Notice> notices)
+    int namespace,
+    String link,
+    Version exported,
+    Version imported,
+    List<Notice> notices,
+    List<String> omissions,
+    Baseline baseline)
     implements Row {
   private static final int MAX_NOTICES = 100;
 
   public AccessExchange {
     notices = List.copyOf(notices);
+    omissions = List.copyOf(omissions);
   }
 
   /// @param sequence increases with each change of the sender's document
@@ -30,20 +38,38 @@ public record AccessExchange(
     public static final Version NONE = new Version(0, "");
   }
 
+  /// The policy that this side last received, or sent as a one-way source, with this cluster's IDs.
+  ///
+  /// @param version increases whenever a one-way source sends another policy, so a source with a
+  ///   lower version than its replica was rolled back
+  public record Baseline(MirroredPolicy policy, long version) {
+    public static final Baseline NONE = new Baseline(MirroredPolicy.INITIAL, 0);
+  }
+
   /// @param atMillis 0 if the notice was shown when the link was created
   public record Notice(String text, long atMillis) {}
 
   /// Returns the stored row, or that of a new link.
   public static AccessExchange orEmpty(Optional<AccessExchange> row, int namespace, String link) {
-    return row.orElse(new AccessExchange(namespace, link, Version.NONE, Version.NONE, List.of()));
+    return row.orElse(
+        new AccessExchange(
+            namespace, link, Version.NONE, Version.NONE, List.of(), List.of(), Baseline.NONE));
   }
 
   public AccessExchange withExported(Version changed) {
-    return new AccessExchange(namespace, link, changed, imported, notices);
+    return new AccessExchange(namespace, link, changed, imported, notices, omissions, baseline);
   }
 
   public AccessExchange withImported(Version changed) {
-    return new AccessExchange(namespace, link, exported, changed, notices);
+    return new AccessExchange(namespace, link, exported, changed, notices, omissions, baseline);
+  }
+
+  public AccessExchange withOmissions(List<String> changed) {
+    return new AccessExchange(namespace, link, exported, imported, notices, changed, baseline);
+  }
+
+  public AccessExchange withBaseline(Baseline changed) {
+    return new AccessExchange(namespace, link, exported, imported, notices, omissions, changed);
   }
 
   /// Adds the notices that are new, and drops the oldest ones beyond the limit.
@@ -52,7 +78,7 @@ public record AccessExchange(
     notices.forEach(it -> all.put(it.text(), it));
     texts.stream().limit(MAX_NOTICES).forEach(it -> all.putIfAbsent(it, new Notice(it, atMillis)));
     List<Notice> kept = all.values().stream().skip(Math.max(0, all.size() - MAX_NOTICES)).toList();
-    return new AccessExchange(namespace, link, exported, imported, kept);
+    return new AccessExchange(namespace, link, exported, imported, kept, omissions, baseline);
   }
 
   public static RowKey<AccessExchange> key(int namespace, String link) {

@@ -87,6 +87,25 @@ public record Mirror(
     return config.role();
   }
 
+  /// Returns whether this cluster's administrator has requested a failback, which lets the service
+  /// merge the former primary's changes into the current one.
+  public boolean isFailingBack() {
+    return promotion.demotionRequested()
+        && config.pendingRoleChange().isPresent()
+        && config.request().orElseThrow().kind() == MirrorConfig.Request.Kind.FAILBACK;
+  }
+
+  /// Returns whether this side is frozen and may have changes that the current primary lacks.
+  public boolean isFormerPrimary() {
+    return config
+        .freezeReason()
+        .filter(
+            it ->
+                it == MirrorConfig.FreezeReason.SUPERSEDED
+                    || it == MirrorConfig.FreezeReason.RESTORED)
+        .isPresent();
+  }
+
   public MirrorReport report() {
     return status.report().orElse(MirrorReport.IN_SYNC);
   }

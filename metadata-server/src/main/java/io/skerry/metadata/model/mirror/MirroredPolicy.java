@@ -50,8 +50,8 @@ public record MirroredPolicy(int uid, int gid, Roles roles, NamespaceSettings se
   public static final List<NamespaceSetting<Integer>> SCHEDULE =
       List.of(SNAPSHOTS_HOURLY, SNAPSHOTS_DAILY, SNAPSHOTS_WEEKLY);
 
-  /// Each setting, with the value that prevails if both sides of a two-way link have changed it:
-  /// the one that permits less, or that keeps more history.
+  /// Each setting, with the value that prevails if both sides of a link have changed it: the one
+  /// that permits less, or that keeps more history.
   private static final List<Rule<?>> RULES =
       List.of(
           new Rule<>(COMPRESSION, BinaryOperator.maxBy(Comparator.<Compression>naturalOrder())),
@@ -150,32 +150,58 @@ public record MirroredPolicy(int uid, int gid, Roles roles, NamespaceSettings se
         settings);
   }
 
-  /// Merges the policies of a two-way link at one of its sides. A side claims a change as long as
-  /// its value differs from the one that it last received, so no clock or counter is needed.
+  /// Merges the policies of a link at one of its sides. A side claims a change as long as its value
+  /// differs from its baseline, so no clock or counter is needed.
   ///
-  /// @param seen the peer's policy at this side's previous merge
-  /// @param seenByPeer this side's policy at the peer's latest merge
+  /// @param seen this side's baseline
+  /// @param seenByPeer the baseline to which the peer's policy is compared
   public record Merge(
       MirroredPolicy own, MirroredPolicy seen, MirroredPolicy peer, MirroredPolicy seenByPeer) {
-    /// Returns this side's new policy. The users of both sides are its audience.
-    public MirroredPolicy result() {
+    /// Returns the new policy of a two-way link's side. The users of both sides are its audience.
+    public MirroredPolicy twoWay() {
+      Set<String> audience = new TreeSet<>(own.roles.audience());
+      audience.addAll(peer.roles.audience());
+      // Each side keeps its permanent owner, unless that is only the administrator.
+      return result(
+          own.uid == 0 && peer.uid != 0 ? peer : own,
+          new Everybody(value(it -> it.roles.defaultRole(), Merge::lower), audience));
+    }
+
+    /// Returns the new policy of a primary whose peer is the former primary.
+    public MirroredPolicy failback() {
+      return result(
+          own.uid == seenByPeer.uid && own.gid == seenByPeer.gid ? peer : own,
+          value(
+              it -> new Everybody(it.roles.defaultRole(), it.roles.audience()),
+              Everybody::intersection));
+    }
+
+    /// One value, because one side's role with the other's audience could grant what neither does.
+    private record Everybody(NamespaceRole role, Set<String> audience) {
+      Everybody intersection(Everybody other) {
+        Set<String> common = new TreeSet<>(audience);
+        common.retainAll(other.audience);
+        return new Everybody(lower(role, other.role), common);
+      }
+    }
+
+    private static NamespaceRole lower(NamespaceRole first, NamespaceRole second) {
+      return first.includes(second) ? second : first;
+    }
+
+    private MirroredPolicy result(MirroredPolicy owner, Everybody everybody) {
       NamespaceSettings settings = NamespaceSettings.EMPTY;
       for (Rule<?> rule : RULES) {
         settings = rule.merge(this, settings);
       }
-      BinaryOperator<NamespaceRole> lower = (a, b) -> a.includes(b) ? b : a;
-      Set<String> audience = new TreeSet<>(own.roles.audience());
-      audience.addAll(peer.roles.audience());
       var roles =
           new Roles(
-              value(it -> it.roles.defaultRole(), lower),
-              new TreeMap<>(entries(it -> it.roles.users(), lower)),
-              new TreeMap<>(entries(it -> it.roles.groups(), lower)),
+              everybody.role(),
+              new TreeMap<>(entries(it -> it.roles.users(), Merge::lower)),
+              new TreeMap<>(entries(it -> it.roles.groups(), Merge::lower)),
               List.copyOf(entries(Merge::shares, Merge::narrower).values()),
               true,
-              audience);
-      // Each side keeps its permanent owner, unless that is only the administrator.
-      MirroredPolicy owner = own.uid == 0 && peer.uid != 0 ? peer : own;
+              everybody.audience());
       return new MirroredPolicy(owner.uid, owner.gid, roles, settings);
     }
 

@@ -37,7 +37,9 @@ final class AccessExporter {
 
   ExportAccessReply export(LinkContext context, ExportAccessRequest request) {
     MirrorConfig config = context.link().config();
-    if (!config.role().isWritable()
+    boolean failback = context.link().isFormerPrimary() && context.link().isFailingBack();
+    if (!failback
+        && !config.role().isWritable()
         && !config.freezeReason().equals(Optional.of(MirrorConfig.FreezeReason.SWITCHOVER))) {
       throw new RpcException(
           ErrorCode.VERSION_CONFLICT,
@@ -49,7 +51,8 @@ final class AccessExporter {
         context.isLocal(rows)
             ? new AccountExport(List.of(), List.of(), List.of())
             : accounts(context, namespace);
-    AccessDocument.Builder document = AccessDocument.newBuilder().setEpoch(config.epoch());
+    AccessDocument.Builder document =
+        AccessDocument.newBuilder().setEpoch(config.epoch()).setFailback(failback);
     accounts.accounts().forEach(it -> document.addAccounts(AccessMessages.message(it)));
     var source =
         new AccessSource(
@@ -60,6 +63,8 @@ final class AccessExporter {
             accounts.users(),
             request.getSnapshot());
     sections.forEach(section -> section.export(source, document));
+    List<String> omissions = AccessMessages.summary(document.getOmissionsList());
+    document.clearOmissions().addAllOmissions(omissions);
     long sequence =
         number(
             context,

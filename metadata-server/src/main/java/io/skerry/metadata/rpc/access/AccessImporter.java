@@ -67,6 +67,11 @@ final class AccessImporter {
         context.isLocal(rows)
             ? List.of()
             : document.getAccountsList().stream().map(AccessMessages::account).toList();
+    if (document.getFailback()) {
+      // Accounts and credentials follow when the former primary is the source again.
+      return new PolicySection(shared)
+          .mergeFormerPrimary(target(context, accounts, _ -> {}), document);
+    }
     String digest =
         Sha256.hex(
             AccessDocument.newBuilder()
@@ -97,9 +102,17 @@ final class AccessImporter {
                   importAccounts(context, accounts, request.getMergeList(), noticeMillis)));
       recordImport(context, document, digest);
     }
+    List<String> omissions = AccessMessages.summary(document.getOmissionsList());
+    if (!omissions.equals(before.omissions())) {
+      var _ = submit(context, context.record(it -> it.withOmissions(omissions)));
+    }
     boolean complete = applySections(target(context, accounts, notices::add), document);
     recordNotices(context, List.copyOf(notices), noticeMillis);
-    return ImportAccessReply.newBuilder().setComplete(complete).addAllNotices(notices).build();
+    return ImportAccessReply.newBuilder()
+        .setComplete(complete)
+        .addAllNotices(notices)
+        .addAllOmissions(omissions)
+        .build();
   }
 
   private AccessDocument open(LinkContext context, ByteString sealed) {
@@ -121,11 +134,16 @@ final class AccessImporter {
   }
 
   private static void requireCurrent(Mirror link, AccessExchange before, AccessDocument document) {
-    if (link.role() != MirrorConfig.Role.REPLICA && link.role() != MirrorConfig.Role.PEER) {
+    boolean failback = document.getFailback();
+    if (failback
+        ? link.role() != MirrorConfig.Role.PRIMARY || !link.isFailingBack()
+        : link.role() != MirrorConfig.Role.REPLICA && link.role() != MirrorConfig.Role.PEER) {
       throw new RpcException(
-          ErrorCode.VERSION_CONFLICT, "this side of mirror " + link.name() + " is not a replica");
+          ErrorCode.VERSION_CONFLICT,
+          "this side of mirror %s is not %s"
+              .formatted(link.name(), failback ? "failing back" : "a replica"));
     }
-    if (document.getEpoch() < link.config().epoch()
+    if ((!failback && document.getEpoch() < link.config().epoch())
         || document.getSequence() < before.imported().sequence()) {
       throw new RpcException(
           ErrorCode.VERSION_CONFLICT,
@@ -215,9 +233,11 @@ final class AccessImporter {
             : AccountIdMap.between(
                 sent,
                 index.ids(),
-                context.link().role() == MirrorConfig.Role.PEER
-                    ? AccountIdMap.Flow.BOTH_WAYS
-                    : AccountIdMap.Flow.TO_TARGET);
+                switch (context.link().role()) {
+                  case PEER -> AccountIdMap.Flow.BOTH_WAYS;
+                  case REPLICA -> AccountIdMap.Flow.TO_TARGET;
+                  default -> AccountIdMap.Flow.NONE;
+                });
     Namespace namespace = rows.namespace(context.namespace().name()).orElse(context.namespace());
     return new AccessTarget(namespace, context.data(), context.link(), ids, users, notices);
   }

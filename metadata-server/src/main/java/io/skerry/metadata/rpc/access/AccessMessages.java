@@ -9,15 +9,36 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.CarriedAccountInfo;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.wire.AccountMessages;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// Converts the accounts of an access document. Every stored account must pass the receiver's
 /// validation, or one partner could stop the exchange with another.
 final class AccessMessages {
   private static final int MAX_KEYS = 64;
+  private static final int MAX_LINES = 20;
+  private static final int MAX_LINE_CHARS = 300;
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private AccessMessages() {}
+
+  /// Returns a bounded number of short, printable lines. Idempotent.
+  static List<String> summary(List<String> lines) {
+    List<String> result = new ArrayList<>();
+    int shown = lines.size() > MAX_LINES ? MAX_LINES - 1 : lines.size();
+    for (String line : lines.subList(0, shown)) {
+      result.add(
+          UNPRINTABLE
+              .matcher(line.substring(0, Math.min(line.length(), MAX_LINE_CHARS)))
+              .replaceAll("?"));
+    }
+    if (shown < lines.size()) {
+      result.add("and " + (lines.size() - shown) + " more");
+    }
+    return result;
+  }
 
   static CarriedAccountInfo message(CarriedAccount account) {
     return CarriedAccountInfo.newBuilder()

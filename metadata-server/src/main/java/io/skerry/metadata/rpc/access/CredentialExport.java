@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,7 +73,8 @@ final class CredentialExport {
     this.nowMillis = shared.mutations().nowMillis();
   }
 
-  CarriedCredentials build() {
+  /// @param omissions receives a line for what exceeds a limit
+  CarriedCredentials build(Consumer<String> omissions) {
     List<User> users =
         Stream.concat(rows.userByUid(0).stream(), source.users().stream()).distinct().toList();
     List<Stored> stored =
@@ -81,7 +83,7 @@ final class CredentialExport {
             .scan(
                 shared.resolver().root(),
                 view -> users.stream().map(it -> read(view, it)).toList());
-    Map<Long, String> paths = paths(stored);
+    Map<String, String> paths = paths(stored, omissions);
     long pairedMillis =
         shared
             .calls()
@@ -108,6 +110,11 @@ final class CredentialExport {
         } else {
           holder.addWithheldIds(credential.id());
         }
+      }
+      if (hasAccess && holder.getWithheldIdsCount() > 0) {
+        omissions.accept(
+            "%d credential(s) of %s, who has too many"
+                .formatted(holder.getWithheldIdsCount(), it.user().name()));
       }
     }
     return carried.build();
@@ -162,16 +169,15 @@ final class CredentialExport {
         && partner.equals(sources.get(source.namespace().id()));
   }
 
-  private Map<Long, String> paths(List<Stored> stored) {
-    List<Long> directories =
+  /// Returns the paths of the scopes by the IDs of their credentials.
+  private Map<String, String> paths(List<Stored> stored, Consumer<String> omissions) {
+    List<Credential> scoped =
         stored.stream()
             .flatMap(it -> it.credentials().stream())
-            .map(it -> it.terms().scope().directory())
-            .filter(it -> it != 0)
-            .distinct()
+            .filter(it -> it.terms().scope().directory() != 0)
             .toList();
-    Map<Long, String> paths = new HashMap<>();
-    if (directories.isEmpty()) {
+    Map<String, String> paths = new HashMap<>();
+    if (scoped.isEmpty()) {
       return paths;
     }
     return shared
@@ -180,17 +186,23 @@ final class CredentialExport {
             source.data(),
             view -> {
               DirectoryMap map = DirectoryMap.forExport(view, source.link(), source.snapshot());
-              directories.forEach(
-                  id ->
-                      map.path(new InodeId(id), nowMillis).ifPresent(path -> paths.put(id, path)));
+              for (Credential row : scoped) {
+                var directory = new InodeId(row.terms().scope().directory());
+                map.path(directory, nowMillis).ifPresent(path -> paths.put(row.id(), path));
+                if (map.isTooLong(directory) && !paths.containsKey(row.id())) {
+                  omissions.accept(
+                      "credential %s of %s, whose directory's path is too long"
+                          .formatted(row.id(), row.name()));
+                }
+              }
               return paths;
             });
   }
 
-  private CarriedCredentialInfo info(Credential row, Map<Long, String> paths, long lastUse) {
+  private CarriedCredentialInfo info(Credential row, Map<String, String> paths, long lastUse) {
     var info = CarriedCredentialInfo.newBuilder().setLastActiveMillis(lastUse);
     TokenScope scope = row.terms().scope();
-    Optional.ofNullable(paths.get(scope.directory())).ifPresent(info::setDirectory);
+    Optional.ofNullable(paths.get(row.id())).ifPresent(info::setDirectory);
     // The versions of this cluster's keys mean nothing to the partner.
     Credential.Detail detail =
         switch (row.detail()) {

@@ -44,8 +44,10 @@ final class CredentialSection implements AccessSection {
 
   @Override
   public void export(AccessSource source, AccessDocument.Builder document) {
-    if (!source.link().config().peer().clusterId().equals(source.rows().clusterId())) {
-      document.setCredentials(new CredentialExport(shared, source, this::secret).build());
+    if (!document.getFailback()
+        && !source.link().config().peer().clusterId().equals(source.rows().clusterId())) {
+      document.setCredentials(
+          new CredentialExport(shared, source, this::secret).build(document::addOmissions));
     }
   }
 

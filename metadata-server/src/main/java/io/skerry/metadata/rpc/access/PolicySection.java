@@ -2,18 +2,18 @@ package io.skerry.metadata.rpc.access;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.codec.PolicyMessages;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.access.RecordExchange;
 import io.skerry.metadata.command.policy.ImportPolicy;
 import io.skerry.metadata.command.policy.StoredSettings;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
-import io.skerry.metadata.model.mirror.PeerPolicy;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.query.DirectoryMap;
-import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
@@ -23,6 +23,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.AccessDocument;
 import io.skerry.proto.rpc.DirectoryPathInfo;
+import io.skerry.proto.rpc.ImportAccessReply;
 import io.skerry.proto.rpc.PolicyInfo;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
@@ -40,42 +41,57 @@ import java.util.stream.Stream;
 record PolicySection(HandlerDependencies shared) implements AccessSection {
   @Override
   public void export(AccessSource source, AccessDocument.Builder document) {
-    String cluster = cluster();
+    Mirror link = source.link();
     MirroredPolicy own = StoredSettings.mirrored(source.namespace());
-    MirroredPolicy seen = seen(source.link());
-    PolicyInfo.Builder info =
+    Baseline baseline = source.rows().accessExchange(link.namespace(), link.id()).baseline();
+    boolean copied = link.snapshots().names().contains(source.snapshot());
+    PolicyInfo.Builder info = document.getPolicyBuilder().setCopied(copied).setOwn(encode(own));
+    List<Share> shares = new ArrayList<>(own.roles().shares());
+    if (link.role() == MirrorConfig.Role.PEER || document.getFailback()) {
+      info.setBaseline(encode(baseline.policy()));
+      shares.addAll(baseline.policy().roles().shares());
+    } else if (!own.equals(baseline.policy()) && (copied || source.snapshot().isEmpty())) {
+      // A source that lacks the recovery point was rolled back, and its version must show that.
+      baseline = recordBaseline(link, own, baseline.version());
+    }
+    info.setBaselineVersion(baseline.version());
+    if (!shares.isEmpty()) {
+      var _ = shared.calls().scan(source.data(), view -> addPaths(view, source, shares, document));
+    }
+  }
+
+  private ByteString encode(MirroredPolicy policy) {
+    return PolicyMessages.toBytes(policy.withAudienceRenamed(Roles.LOCAL, cluster()));
+  }
+
+  private Baseline recordBaseline(Mirror link, MirroredPolicy policy, long previousVersion) {
+    var next = new Baseline(policy, Math.max(previousVersion + 1, shared.mutations().nowMillis()));
+    submit(new RecordExchange(link.namespace(), link.id(), it -> it.withBaseline(next)));
+    return next;
+  }
+
+  private AccessDocument.Builder addPaths(
+      StateReader view, AccessSource source, List<Share> shares, AccessDocument.Builder document) {
+    DirectoryMap map = DirectoryMap.forExport(view, source.link(), source.snapshot());
+    for (InodeId directory : shares.stream().map(Share::directory).distinct().toList()) {
+      Optional<String> path = map.path(directory, shared.mutations().nowMillis());
+      if (path.isPresent()) {
         document
             .getPolicyBuilder()
-            .setCopied(!source.snapshot().isEmpty())
-            .setOwn(PolicyMessages.toBytes(own.withAudienceRenamed(Roles.LOCAL, cluster)))
-            .setSeen(PolicyMessages.toBytes(seen));
-    List<InodeId> directories =
-        Stream.of(own, seen)
-            .flatMap(it -> it.roles().shares().stream())
-            .map(Share::directory)
-            .distinct()
-            .toList();
-    if (!directories.isEmpty()) {
-      info.addAllDirectories(
-          shared.calls().scan(source.data(), view -> paths(view, source, directories)));
+            .addDirectoriesBuilder()
+            .setInode(directory.value())
+            .setPath(path.get());
+      } else if (map.isTooLong(directory)) {
+        document.addOmissions(
+            "the shares of the directory with inode %d, whose path is too long"
+                .formatted(directory.value()));
+      }
     }
+    return document;
   }
 
-  private List<DirectoryPathInfo> paths(
-      StateReader view, AccessSource source, List<InodeId> directories) {
-    DirectoryMap map = DirectoryMap.forExport(view, source.link(), source.snapshot());
-    List<DirectoryPathInfo> paths = new ArrayList<>();
-    for (InodeId directory : directories) {
-      map.path(directory, shared.mutations().nowMillis())
-          .map(it -> DirectoryPathInfo.newBuilder().setInode(directory.value()).setPath(it).build())
-          .ifPresent(paths::add);
-    }
-    return paths;
-  }
-
-  private MirroredPolicy seen(Mirror link) {
-    RowKey<PeerPolicy> key = PeerPolicy.key(link.namespace(), link.id());
-    return shared.resolver().root().readApplied(view -> PeerPolicy.orInitial(view.get(key)));
+  private Baseline baseline(Mirror link) {
+    return shared.resolver().snapshot().accessExchange(link.namespace(), link.id()).baseline();
   }
 
   private String cluster() {
@@ -88,11 +104,15 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
     PolicyInfo info = document.getPolicy();
     Map<InodeId, InodeId> directories =
         shared.calls().scan(target.data(), view -> directories(view, link, document));
-    MirroredPolicy sent =
-        translate(info.getOwn(), target, directories).withAudienceRenamed(cluster(), Roles.LOCAL);
-    MirroredPolicy policy =
-        link.role() == MirrorConfig.Role.PEER ? withArrivedShares(target, sent) : sent;
-    MirroredPolicy seenByPeer = translate(info.getSeen(), target, directories);
+    MirroredPolicy sent = translate(info.getOwn(), target, directories);
+    if (link.role() == MirrorConfig.Role.REPLICA) {
+      if (store(target, new Baseline(sent, info.getBaselineVersion()), MirroredPolicy.INITIAL)) {
+        explain(target);
+      }
+      return true;
+    }
+    MirroredPolicy policy = withArrivedShares(target, sent);
+    MirroredPolicy seenByPeer = translate(info.getBaseline(), target, directories);
     if (staysPrivate(target, policy)) {
       // As if the peer had seen another role, which makes the difference a conflict.
       seenByPeer = seenByPeer.withRoles(seenByPeer.roles().withDefaultRole(NamespaceRole.OWNER));
@@ -102,21 +122,61 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
               "/%s was open to everybody at only one site, and is now private at both"
                   .formatted(target.namespace().name()));
     }
-    var command = new ImportPolicy(shared.mutations().nowMillis(), link, policy, seenByPeer);
-    GroupReplica root = shared.resolver().root();
-    if (!shared.calls().read(root, command::changes).isEmpty()) {
-      var _ =
-          Audit.recordChange(
-              "ImportPolicy /" + target.namespace().name() + ' ' + link.id(),
-              () ->
-                  shared
-                      .mutations()
-                      .submitWithoutSession(root, shared.resolver().caller(), command));
-      explain(target);
+    var _ = store(target, new Baseline(policy, 1), seenByPeer);
+    // A two-way link can name a directory before it has arrived.
+    return policy.equals(sent) && directories.size() == info.getDirectoriesCount();
+  }
+
+  /// Merges the changes of the former primary into the current one. Idempotent. The share of a new
+  /// directory is omitted until the directory has been merged.
+  ImportAccessReply mergeFormerPrimary(AccessTarget target, AccessDocument document) {
+    PolicyInfo info = document.getPolicy();
+    Map<InodeId, InodeId> directories =
+        shared.calls().scan(target.data(), view -> directories(view, target.link(), document));
+    MirroredPolicy sent = translate(info.getOwn(), target, directories);
+    MirroredPolicy policy = withArrivedShares(target, sent);
+    Baseline baseline = baseline(target.link());
+    // What a rollback has undone differs from this side's baseline, but is no change. This side's
+    // is needed otherwise, because the other's may include changes that never arrived.
+    boolean rolledBack =
+        info.getBaselineVersion() < baseline.version()
+            || (info.getBaselineVersion() == baseline.version() && !info.getCopied());
+    MirroredPolicy base =
+        rolledBack ? translate(info.getBaseline(), target, directories) : baseline.policy();
+    var _ = store(target, new Baseline(policy, baseline.version()), base);
+
+    var merge =
+        new MirroredPolicy.Merge(
+            StoredSettings.mirrored(target.namespace()), baseline.policy(), policy, base);
+    var report = new FailbackReport(shared.resolver().snapshot(), target, info, directories);
+    List<String> omissions = new ArrayList<>(report.omissions(sent, merge));
+    omissions.addAll(document.getOmissionsList());
+    return ImportAccessReply.newBuilder()
+        .addAllNotices(AccessMessages.summary(report.changes(merge)))
+        .addAllOmissions(AccessMessages.summary(omissions))
+        .build();
+  }
+
+  /// Returns whether anything changed.
+  private boolean store(AccessTarget target, Baseline received, MirroredPolicy seenByPeer) {
+    Mirror link = target.link();
+    var command = new ImportPolicy(shared.mutations().nowMillis(), link, received, seenByPeer);
+    if (shared.calls().read(shared.resolver().root(), command::changes).isEmpty()) {
+      return false;
     }
-    // Only a two-way link can name a directory before it has arrived.
-    return link.role() != MirrorConfig.Role.PEER
-        || (policy.equals(sent) && directories.size() == info.getDirectoriesCount());
+    return Audit.recordChange(
+        "ImportPolicy /" + target.namespace().name() + ' ' + link.id(),
+        () -> {
+          submit(command);
+          return true;
+        });
+  }
+
+  private void submit(Command command) {
+    var _ =
+        shared
+            .mutations()
+            .submitWithoutSession(shared.resolver().root(), shared.resolver().caller(), command);
   }
 
   private static Map<InodeId, InodeId> directories(
@@ -130,11 +190,12 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
     return directories;
   }
 
-  private static MirroredPolicy translate(
+  private MirroredPolicy translate(
       ByteString bytes, AccessTarget target, Map<InodeId, InodeId> directories) {
     try {
       return PolicyMessages.parse(bytes)
-          .translated(target.ids(), it -> Optional.ofNullable(directories.get(it)));
+          .translated(target.ids(), it -> Optional.ofNullable(directories.get(it)))
+          .withAudienceRenamed(cluster(), Roles.LOCAL);
     } catch (IllegalArgumentException e) {
       throw RpcException.invalid(
           "the other side's policy is invalid: "
@@ -145,11 +206,9 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   /// A new two-way link opens a private namespace to everybody only if that is empty.
   private boolean staysPrivate(AccessTarget target, MirroredPolicy peer) {
     int namespace = target.namespace().id();
-    RowKey<PeerPolicy> merged = PeerPolicy.key(namespace, target.link().id());
-    return target.link().role() == MirrorConfig.Role.PEER
-        && target.namespace().roles().defaultRole() == NamespaceRole.NONE
+    return target.namespace().roles().defaultRole() == NamespaceRole.NONE
         && peer.roles().defaultRole() != NamespaceRole.NONE
-        && shared.resolver().root().readApplied(view -> view.get(merged).isEmpty())
+        && baseline(target.link()).equals(Baseline.NONE)
         && shared
             .calls()
             .scan(
@@ -160,7 +219,7 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
 
   /// A live path may still lead to another directory, so a new share waits for its ACL entry.
   private MirroredPolicy withArrivedShares(AccessTarget target, MirroredPolicy sent) {
-    Roles seen = seen(target.link()).roles();
+    Roles seen = baseline(target.link()).policy().roles();
     Roles own = target.namespace().roles();
     Predicate<Share> known =
         it ->
@@ -188,8 +247,7 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   /// Tells the administrator of a new replica that its own users lose their access.
   private void explain(AccessTarget target) {
     RootGroupSnapshot rows = shared.resolver().snapshot();
-    if (target.link().role() == MirrorConfig.Role.REPLICA
-        && target.link().snapshots().recoveryPoint().isEmpty()
+    if (target.link().snapshots().recoveryPoint().isEmpty()
         && target.namespace().replicaSchedule().isEmpty()
         && !target.partner().equals(cluster())
         && rows.users().stream()

@@ -15,6 +15,7 @@ import io.skerry.metadata.command.mirror.ReportMirror;
 import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.mirror.UpdateMirror;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -120,10 +121,9 @@ public final class MirrorHandlers implements BindableService {
 
   private static MirrorInfo withNotices(MirrorInfo info, Mirror link, RootGroupSnapshot rows) {
     MirrorInfo.Builder result = info.toBuilder();
-    rows.accessExchange(link.namespace(), link.id())
-        .notices()
-        .forEach(it -> result.addNotices(it.text()));
-    return result.build();
+    AccessExchange exchange = rows.accessExchange(link.namespace(), link.id());
+    exchange.notices().forEach(it -> result.addNotices(it.text()));
+    return result.addAllOmissions(exchange.omissions()).build();
   }
 
   private MirrorInfo get(GetMirrorRequest request) {

@@ -25,6 +25,7 @@ import io.skerry.metadata.command.snapshot.DeleteSnapshot;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
@@ -154,7 +155,7 @@ class ReplicaRulesTest {
 
   private void importSettings(NamespaceSettings settings) {
     var policy = new MirroredPolicy(ALICE.uid(), ALICE.gid(), Roles.OPEN, settings);
-    fixture.runOk(new ImportPolicy(0, link(), policy, MirroredPolicy.INITIAL));
+    fixture.runOk(new ImportPolicy(0, link(), new Baseline(policy, 1), MirroredPolicy.INITIAL));
   }
 
   private void copy(SnapshotOriginal original) {

@@ -24,7 +24,7 @@ class MirroredPolicyTest {
     MirroredPolicy seen = MirroredPolicy.INITIAL;
 
     void receive(Side peer) {
-      own = new MirroredPolicy.Merge(own, seen, peer.own, peer.seen).result();
+      own = new MirroredPolicy.Merge(own, seen, peer.own, peer.seen).twoWay();
       seen = peer.own;
     }
 

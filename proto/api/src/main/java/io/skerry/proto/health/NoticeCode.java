@@ -42,7 +42,7 @@ public enum NoticeCode implements DiagnosticCode {
           + " link --imported`."),
   MIRROR_ACCOUNTS_DIFFER(
       "In the last week, a mirror link imported an account under another name or ID,"
-          + " or did not apply a change.",
+          + " or did not apply a change; or it omits a share or a credential.",
       "See `skerry mirror status`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),

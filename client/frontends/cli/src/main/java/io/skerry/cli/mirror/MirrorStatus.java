@@ -81,14 +81,15 @@ final class MirrorStatus extends Subcommand {
                 field(
                     "last request",
                     FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
-    printNotices(link.status().notices());
+    printList("import notices", link.status().notices());
+    printList("not mirrored", link.status().omissions());
     field("error", report.error());
     field("next step", nextStep(link));
   }
 
-  private void printNotices(List<String> notices) {
-    field("import notices", notices.isEmpty() ? "" : String.valueOf(notices.size()));
-    notices.forEach(notice -> printLine("    " + notice));
+  private void printList(String label, List<String> lines) {
+    field(label, lines.isEmpty() ? "" : String.valueOf(lines.size()));
+    lines.forEach(line -> printLine("    " + line));
   }
 
   private static String nextStep(MirrorLink link) {

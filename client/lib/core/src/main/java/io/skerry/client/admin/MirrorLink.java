@@ -63,6 +63,7 @@ public record MirrorLink(
   /// @param paired when the link was created, by the clock of the other cluster
   /// @param notices only in lists: the last hundred ways in which the accounts and policy that this
   ///   side imported differ from their source
+  /// @param omissions only in lists: the shares and credentials that the source could not send
   public record Status(
       MirrorReport report,
       Optional<Duration> sinceReport,
@@ -70,9 +71,11 @@ public record MirrorLink(
       String service,
       int partnerNamespaces,
       Instant paired,
-      List<String> notices) {
+      List<String> notices,
+      List<String> omissions) {
     public Status {
       notices = List.copyOf(notices);
+      omissions = List.copyOf(omissions);
     }
   }
 

@@ -25,23 +25,26 @@ public interface MirroredAccess {
   ///
   /// @param complete false if the import should be repeated after the next round
   /// @param notices what differs from the source, such as accounts with other names or IDs
-  record Imported(boolean complete, List<String> notices) {
+  /// @param omissions the shares and credentials that were left out
+  record Imported(boolean complete, List<String> notices, List<String> omissions) {
     public Imported {
+      omissions = List.copyOf(omissions);
       notices = List.copyOf(notices);
     }
   }
 
   /// Returns the document of this side.
   ///
-  /// @throws SkerryException VERSION_CONFLICT if the side is not a source
+  /// @throws SkerryException VERSION_CONFLICT if the side is neither a source nor failing back
   Document export(String namespace, String id, Selection selection) throws SkerryException;
 
-  /// Applies the partner's document. Idempotent.
+  /// Applies the partner's document. Idempotent. During a failback, the primary merges the former
+  /// primary's roles, shares and settings with its own.
   ///
   /// @param merge the names under which a local account and the partner's are the same, or `all`; a
   ///   mirror identity may give any only while it is pairing
-  /// @throws SkerryException VERSION_CONFLICT if the document is outdated, or this side is neither
-  ///   a REPLICA nor a PEER
+  /// @throws SkerryException VERSION_CONFLICT if the document is outdated, or does not suit this
+  ///   side's role
   Imported apply(String namespace, String id, Document document, Set<String> merge)
       throws SkerryException;
 

@@ -13,7 +13,7 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.ReplayLog;
-import io.skerry.sync.internal.plan.AttributeMerge;
+import io.skerry.sync.internal.plan.PermissionChange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 /// A directory is renamed. A renamed file is stored under its new name and deleted under the old.
 final class DivergenceMerge {
   private static final int CONCURRENT_CHANGES = 32;
+  private static final int MAX_ATTEMPTS = 10;
 
   private final DivergenceRescue rescue;
   private final TreeView old;
@@ -110,6 +111,9 @@ final class DivergenceMerge {
       createEmpty(change);
     }
     rescue.requireNoFailures();
+    parallel.forEach(
+        select(it -> it.kind() == Kind.RENAMED || (it.kind() == Kind.MODIFIED && it.dataChanged())),
+        this::restrictBothWays);
     remove(removals.stream().filter(early.negate()).toList());
   }
 
@@ -177,24 +181,66 @@ final class DivergenceMerge {
     if (wanted.equals(was)) {
       return;
     }
-    Optional<String> path = theirs.later(earlier.get()).filter(it -> !it.isEmpty());
+    Optional<String> path = theirs.laterName(earlier.get());
     Entry entry = path.isEmpty() ? Entry.ABSENT : target.stat(path.get());
     if (!entry.isAbsent()
         && sameMetadata(entry.attributes(), wanted)
         && theirs.hasChangesWithin(path.get())) {
       return;
     }
-    boolean applied =
-        !entry.isAbsent()
-            && entry.isDirectory() == status.isDirectory()
-            && sameMetadata(entry.attributes(), was)
-            && (!theirs.hasChangesWithin(path.get()) || AttributeMerge.includes(was, wanted))
-            && apply(
-                path.get(),
-                entry,
-                new Operation.SetAttributes(entry.attributes().withChanges(was, wanted)));
+    var permissions = new PermissionChange(was, wanted);
+    boolean applied = false;
+    if (!entry.isAbsent() && entry.isDirectory() == status.isDirectory()) {
+      // Permissions that the former primary granted do not extend to what was written here since.
+      if (sameMetadata(entry.attributes(), was)
+          && (permissions.grantsNothing() || !theirs.hasChangesWithin(path.get()))) {
+        Attributes changed = entry.attributes().withChanges(was, wanted);
+        applied = apply(path.get(), entry, new Operation.SetAttributes(changed));
+      }
+      if (!applied) {
+        restrict(path.get(), permissions);
+        applied =
+            permissions.grantsNothing()
+                && was.metadata().xattrs().equals(wanted.metadata().xattrs());
+      }
+    }
     if (!applied) {
       rescue.notApplied(change);
+    }
+  }
+
+  /// Gives what the new primary has of a rewritten or renamed entry the restrictions of both sides.
+  private void restrictBothWays(Change change) throws IOException {
+    Optional<String> earlier = change.from().or(() -> mine.earlier(change.path()));
+    Optional<FileStatus> before =
+        earlier.isEmpty() ? Optional.empty() : oldBase.tree().find(earlier.get());
+    Optional<String> path = earlier.flatMap(theirs::laterName);
+    Entry entry = path.isEmpty() ? Entry.ABSENT : target.stat(path.get());
+    if (before.isEmpty() || entry.isAbsent() || entry.isDirectory() != before.get().isDirectory()) {
+      return;
+    }
+    Attributes was = oldBase.tree().attributes(before.get());
+    if (change.kind() == Kind.RENAMED && DivergenceRescue.needsSaving(change)) {
+      restrict(rescue.place(change.path()), new PermissionChange(was, entry.attributes()));
+    }
+    restrict(path.get(), new PermissionChange(was, old.attributes(old.stat(change.path()))));
+  }
+
+  /// A failback must not succeed without a restriction, so this repeats after a concurrent change.
+  private void restrict(String path, PermissionChange permissions) throws IOException {
+    for (int attempt = 0; permissions.after().differsInAccess(permissions.before()); attempt++) {
+      Entry entry = target.stat(path);
+      if (entry.isAbsent() || entry.type() == Entry.Type.LINK) {
+        return;
+      }
+      Attributes next = permissions.restrict(entry.attributes());
+      if (next.equals(entry.attributes())
+          || apply(path, entry, new Operation.SetAttributes(next))) {
+        return;
+      } else if (attempt == MAX_ATTEMPTS) {
+        throw new IOException(
+            "cannot restrict the permissions of " + path + "; repeat the command");
+      }
     }
   }
 
@@ -294,8 +340,12 @@ final class DivergenceMerge {
     if (sameMetadata(current, was) || sameMetadata(current, wanted)) {
       return Optional.of(wanted);
     }
-    return Optional.of(current.withMtime(wanted.mtime()))
-        .filter(unused -> sameMetadata(wanted, was) && AttributeMerge.includes(was, current));
+    var permissions = new PermissionChange(was, current);
+    return Optional.of(
+            sameMetadata(wanted, was)
+                ? current.withMtime(wanted.mtime())
+                : permissions.restrict(wanted))
+        .filter(unused -> permissions.grantsNothing());
   }
 
   /// A failover may have restored the file from the snapshot, under a new ID.

@@ -21,6 +21,7 @@ final class TreeChanges {
   private final List<Change> changes;
   private final Map<String, String> renamedTo = new HashMap<>();
   private final Map<String, String> renamedFrom = new HashMap<>();
+  private final Map<String, String> renamedFiles = new HashMap<>();
   private final Set<String> createdDirectories = new HashSet<>();
 
   /// The later paths that have changes at or below them, other than their own rename.
@@ -34,6 +35,8 @@ final class TreeChanges {
       if (change.type() == FileType.DIRECTORY && renamed) {
         renamedTo.put(change.from().orElseThrow(), change.path());
         renamedFrom.put(change.path(), change.from().orElseThrow());
+      } else if (renamed) {
+        renamedFiles.put(change.from().orElseThrow(), change.path());
       } else if (change.type() == FileType.DIRECTORY
           && change.kind() == SnapshotDiff.Kind.CREATED) {
         createdDirectories.add(change.path());
@@ -84,6 +87,11 @@ final class TreeChanges {
       }
     }
     return Optional.of(path);
+  }
+
+  /// Like [#later], and also follows the rename of a file.
+  Optional<String> laterName(String path) {
+    return Optional.ofNullable(renamedFiles.get(path)).or(() -> later(path));
   }
 
   /// Returns what a name of the snapshot is called now; empty if its directory was replaced.

@@ -47,7 +47,7 @@ record AccessCalls(MetadataCalls calls) implements MirroredAccess {
             .addAllMerge(merge);
     ImportAccessReply reply =
         calls.administerIdempotent("", AccessServiceGrpc.getImportAccessMethod(), request.build());
-    return new Imported(reply.getComplete(), reply.getNoticesList());
+    return new Imported(reply.getComplete(), reply.getNoticesList(), reply.getOmissionsList());
   }
 
   @Override

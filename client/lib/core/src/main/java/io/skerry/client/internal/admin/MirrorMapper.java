@@ -51,6 +51,7 @@ final class MirrorMapper {
         info.getService(),
         info.getPartnerNamespaces(),
         Instant.ofEpochMilli(info.getPairedMillis()),
-        info.getNoticesList());
+        info.getNoticesList(),
+        info.getOmissionsList());
   }
 }
