@@ -466,11 +466,14 @@ def await_copy(user, namespace):
 def link_site():
     """Returns the device of an ordinary user, who joined before the links existed."""
     alice = a.add_user("alice")
-    for name in "team", "notes":
+    for name, writers in ("team", "everybody"), ("notes", "user:alice"):
         a.skerry("namespace", "create", name)
-        a.skerry("namespace", "grant", name, "everybody", "writer")
+        a.skerry("namespace", "grant", name, writers, "writer")
         a.skerry("chmod", "777", f"/{name}")
-    a.skerry("mirror", "create", "--all", "--token", "-", input=b.skerry("mirror", "token", "team", "notes"))
+    a.skerry("mkdir", "/notes/bucket")
+    a.skerry("put", "-", "/notes/bucket/object", input="text")
+    a.skerry("s3", "export", "/notes/bucket", "notes")
+    a.skerry("mirror", "create", "--all", "--token", "-", input=b.skerry("mirror", "token", "team", "notes", "s3"))
     return alice
 
 
@@ -505,6 +508,33 @@ def copy_locked_snapshot(writer):
         wait_for("the locked snapshot", is_copied, 1)
     b.skerry("get", "-r", f"/team/.snapshots/release/{writer.directory}", work / "release")
     require_equal(expected, contents(work / "release"), "the copied snapshot")
+
+
+def status_at_b(key):
+    """Returns the HTTP status of a read at the replica's S3 gateway."""
+    command = *at_distance, "curl", "-s", "-o", os.devnull, "-w", "%{http_code}", "--aws-sigv4", "aws:amz:us-east-1:s3"
+    request = "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "http://127.0.0.1:9530/notes/object"
+    user = "--user", f"{key['accessKeyId']}:{key['secretAccessKey']}"
+    return subprocess.run([*command, *user, *request], capture_output=True, text=True, timeout=TIMEOUT).stdout
+
+
+def measure_revocation(description, key, *command):
+    wait_for("the replica to accept a key", lambda: status_at_b(key) == "200")
+    a.skerry(*command)
+    revoked = time.monotonic()
+    wait_for("the replica to refuse a key", lambda: status_at_b(key) == "403")
+    delay = time.monotonic() - revoked
+    require(delay <= 60, f"b refused {description} only after {delay:.1f} s")
+    print(f"revocation: b refused {description} after {delay:.1f} s")
+
+
+def revoke_access(writer):
+    a.skerry("user", "create", "bob")
+    a.skerry("namespace", "grant", "notes", "user:bob", "reader")
+    first, second = (json.loads(a.skerry("s3", "key", "create", "bob", "--json")) for _ in range(2))
+    with writer.running():
+        measure_revocation("a revoked key", first, "s3", "key", "revoke", first["accessKeyId"])
+        measure_revocation("a user without a role", second, "namespace", "grant", "notes", "user:bob", "none")
 
 
 def synchronized(folder):
@@ -557,6 +587,7 @@ def whole_site():
     writer = Writer("live", mount, follows=True)
     standby = use_standby(writer)
     copy_locked_snapshot(writer)
+    revoke_access(writer)
     for primary in a, b:
         with writer.running():
             primary.mirror("switchover", "--all", "--to-peer")
@@ -583,7 +614,8 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
 with cleanup:
     link = Process("link", sys.executable, Path(__file__).with_name("wan-link.py"), "50", "9500", "9501", "9510")
     link.start("ready")
-    a, b = Site("a", "9400"), Site("b", "9500", "nsenter", "--net", f"--target={link.process.pid}")
+    at_distance = "nsenter", "--net", f"--target={link.process.pid}"
+    a, b = Site("a", "9400"), Site("b", "9500", *at_distance)
     service = Process("service", *a.command, "mirror", "run")
     for part in sys.argv[6:]:
         {"one-way": one_way, "two-way": two_way, "site": whole_site}[part]()

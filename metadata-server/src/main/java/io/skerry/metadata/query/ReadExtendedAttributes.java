@@ -32,7 +32,7 @@ public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<
               ExtendedAttributes.MAX_TOTAL_BYTES);
       return Stream.concat(system.stream(), stored.stream()).toList();
     }
-    if (caller.isMirror() && name.get().equals(SystemAttribute.NAME)) {
+    if ((caller.isMirror() || system.isPresent()) && name.get().equals(SystemAttribute.NAME)) {
       return List.of(system.orElseThrow(() -> new RejectedException(ErrorCode.NO_DATA)));
     }
     ExtendedAttributes.requireName(name.get());

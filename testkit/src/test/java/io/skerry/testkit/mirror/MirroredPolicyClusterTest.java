@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.PosixUser;
+import io.skerry.client.Skerry;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.admin.ClusterAdmin;
@@ -35,11 +36,12 @@ import io.skerry.client.s3.ObjectWriter;
 import io.skerry.client.s3.WriteCondition;
 import io.skerry.metadata.store.Directories;
 import io.skerry.mirror.ChangePreview;
+import io.skerry.mirror.LinkDirectory;
+import io.skerry.mirror.MirrorOperations;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.SiteOperations;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.namespace.MirrorSide;
@@ -318,6 +320,18 @@ class MirroredPolicyClusterTest {
     assertEquals("/deep/short", read(as(lyon, "bob"), "/deep/short/f"));
   }
 
+  /// Moves a directory as an incomplete round does, and returns the output of the failover.
+  private static String failOverAfterMoving(Path link, String directory) throws IOException {
+    MirrorLink row = lyon.link(LinkDirectory.read(link).remote().namespace());
+    try (Skerry service = Skerry.connect(LinkDirectory.read(link).remote().config())) {
+      service.cluster().mirrors().acquire(row.namespace(), row.id());
+      service.files().rename(directory, directory + "-moved", false);
+    }
+    List<String> lines = new CopyOnWriteArrayList<>();
+    var _ = new MirrorOperations(lyon.admin(), row, Optional.empty(), lines::add).failover(false);
+    return String.join("\n", lines);
+  }
+
   @Test
   void settingsQuotasAndObjectsSurviveAFailover() throws IOException {
     Path link = sites.mirror("apps");
@@ -338,6 +352,7 @@ class MirroredPolicyClusterTest {
     }
     runOnce(link);
     bucket.setVersioning(true);
+    files(paris).shares().add("/apps/bucket", "user:bob", READER, _ -> {});
     files(paris).quotas().set("/apps/bucket", 400_000, 0);
     runOnce(link);
     assertEquals(0, TwoSites.at(lyon, link).verify().divergent());
@@ -347,7 +362,9 @@ class MirroredPolicyClusterTest {
     admin(lyon).updateNamespace("apps", NamespaceSettings.of(SNAPSHOTS_WEEKLY, 4));
     runOnce(link);
 
-    var _ = TwoSites.at(lyon, link).failover(false);
+    String progress = failOverAfterMoving(link, "/apps/bucket");
+
+    assertTrue(progress.endsWith("share add for: /apps/bucket"), progress);
     NamespaceSettings settings = admin(lyon).namespace("apps").settings();
     assertEquals(500_000, settings.get(QUOTA_BYTES));
     assertEquals(Duration.ofDays(3), settings.get(TRASH));

@@ -52,8 +52,7 @@ public final class MirrorGuard {
   public static boolean isMerging(StateReader state, int namespace, Caller caller) {
     return caller.isMirror()
         && state.mirrors(namespace).stream()
-            .anyMatch(
-                it -> MirrorAccess.mayUse(caller, it) && ServiceTransitions.isFailingBack(it));
+            .anyMatch(it -> MirrorAccess.mayUse(caller, it) && it.isFailingBack());
   }
 
   private static void requireService(List<Mirror> links, Mirror.Fence fence, Effect effect)

@@ -72,47 +72,62 @@ final class AccessImporter {
       return new PolicySection(shared)
           .mergeFormerPrimary(target(context, accounts, _ -> {}), document);
     }
+    Set<String> notices =
+        new LinkedHashSet<>(
+            applyAccounts(context, document, accounts, request.getMergeList(), pairing));
+    List<String> omissions = AccessMessages.summary(document.getOmissionsList());
+    if (!omissions.equals(before.omissions())) {
+      var _ = submit(context, context.record(it -> it.withOmissions(omissions)));
+    }
+    boolean complete = applySections(target(context, accounts, notices::add), document);
+    recordNotices(context, List.copyOf(notices), noticeMillis(pairing));
+    return ImportAccessReply.newBuilder()
+        .setComplete(complete)
+        .addAllNotices(notices)
+        .addAllOmissions(omissions)
+        .build();
+  }
+
+  private long noticeMillis(boolean pairing) {
+    return pairing ? 0 : shared.mutations().nowMillis();
+  }
+
+  /// Admits the document, imports its accounts if they have changed, and returns the notices.
+  private List<String> applyAccounts(
+      LinkContext context,
+      AccessDocument document,
+      List<CarriedAccount> accounts,
+      List<String> merge,
+      boolean pairing) {
+    RootGroupSnapshot rows = shared.resolver().snapshot();
+    AccessExchange.Version before = context.exchange(rows).imported();
     String digest =
         Sha256.hex(
             AccessDocument.newBuilder()
                 .addAllAccounts(document.getAccountsList())
                 .build()
                 .toByteArray());
-    boolean changed = !before.imported().digest().equals(digest) || request.getMergeCount() > 0;
-    long noticeMillis = pairing ? 0 : shared.mutations().nowMillis();
-    Set<String> notices = new LinkedHashSet<>();
-    if (changed || before.imported().sequence() != document.getSequence()) {
+    boolean changed = !before.digest().equals(digest) || !merge.isEmpty();
+    if (changed || before.sequence() != document.getSequence()) {
       recordImport(context, document, changed ? "" : digest);
     }
+    List<String> notices = new ArrayList<>();
     if (changed) {
-      if (pairing && before.imported().sequence() == 0 && !context.isLocal(rows)) {
+      if (pairing && before.sequence() == 0 && !context.isLocal(rows)) {
         notices.add(
             "admin (uid 0) of %s is merged with the local one, for the ownership of files only"
                 .formatted(context.link().config().peer().siteName()));
       }
       Audit.recordChange(
-          "ImportAccess /"
-              + context.namespace().name()
-              + ' '
-              + context.link().id()
-              + " merge="
-              + RequestMapper.sanitize(request.getMergeList().toString()),
-          () ->
-              notices.addAll(
-                  importAccounts(context, accounts, request.getMergeList(), noticeMillis)));
+          "ImportAccess /%s %s merge=%s"
+              .formatted(
+                  context.namespace().name(),
+                  context.link().id(),
+                  RequestMapper.sanitize(merge.toString())),
+          () -> notices.addAll(importAccounts(context, accounts, merge, noticeMillis(pairing))));
       recordImport(context, document, digest);
     }
-    List<String> omissions = AccessMessages.summary(document.getOmissionsList());
-    if (!omissions.equals(before.omissions())) {
-      var _ = submit(context, context.record(it -> it.withOmissions(omissions)));
-    }
-    boolean complete = applySections(target(context, accounts, notices::add), document);
-    recordNotices(context, List.copyOf(notices), noticeMillis);
-    return ImportAccessReply.newBuilder()
-        .setComplete(complete)
-        .addAllNotices(notices)
-        .addAllOmissions(omissions)
-        .build();
+    return notices;
   }
 
   private AccessDocument open(LinkContext context, ByteString sealed) {

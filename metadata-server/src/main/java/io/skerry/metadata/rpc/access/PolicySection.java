@@ -95,7 +95,7 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   }
 
   private String cluster() {
-    return shared.resolver().snapshot().cluster().orElseThrow().cluster();
+    return shared.resolver().snapshot().clusterId();
   }
 
   @Override

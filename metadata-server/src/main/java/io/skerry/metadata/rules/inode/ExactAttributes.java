@@ -67,7 +67,11 @@ public record ExactAttributes(
       ExtendedAttributes.deleteAll(state, changed);
       changed = changed.withExtras(changed.extras().withAttributeBytes(0));
     }
-    boolean system = replaceXattrs && caller.isMirror();
+    boolean system =
+        caller.isMirror()
+            ? replaceXattrs
+            : xattrs.containsKey(SystemAttribute.NAME)
+                && SystemAttribute.failover(state, caller, inode.namespace()).isPresent();
     if (system) {
       Optional<byte[]> value = Optional.ofNullable(xattrs.get(SystemAttribute.NAME));
       changed = SystemAttribute.write(state, changed, value);

@@ -7,12 +7,15 @@ import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.ObjectAttributes.DirectoryKind;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.Name;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Presents an inode's quota and S3 fields as one extended attribute, which only mirror identities
-/// can read and write. Mirrors thereby copy and verify these fields with the files. The value is
-/// one line of URL-encoded fields.
+/// can read and write. Mirrors thereby copy and verify these fields with the files. A failover
+/// restores them from its recovery point. The value is one line of URL-encoded fields.
 public final class SystemAttribute {
   public static final String NAME = "system.skerry";
 
@@ -49,8 +52,8 @@ public final class SystemAttribute {
   /// Returns the attribute, if the inode has one that the caller may see. A two-way link merges
   /// attributes separately from content, so it could attach an ETag to other data and gets none.
   public static Optional<ExtendedAttribute> read(StateReader state, Caller caller, Inode inode) {
-    if (!caller.isMirror()
-        || !exists(inode)
+    if (!exists(inode)
+        || !(caller.isMirror() || isBeingRestored(state, caller, inode))
         || (!inode.isDirectory()
             && state.forHistory().mirrors(inode.namespace()).stream()
                 .anyMatch(it -> it.role() == MirrorConfig.Role.PEER))) {
@@ -77,6 +80,26 @@ public final class SystemAttribute {
     return Optional.of(
         new ExtendedAttribute(
             inode.namespace(), inode.id(), NAME, value.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /// Returns the link whose failover the caller may be running.
+  static Optional<Mirror> failover(StateReader state, Caller caller, int namespace) {
+    return caller.isAdministrator()
+        ? state.forHistory().mirrors(namespace).stream()
+            .filter(it -> it.role() == MirrorConfig.Role.PROMOTING)
+            .findFirst()
+        : Optional.empty();
+  }
+
+  private static boolean isBeingRestored(StateReader state, Caller caller, Inode inode) {
+    return failover(state, caller, inode.namespace())
+        .flatMap(it -> it.snapshots().recoveryPoint())
+        .flatMap(
+            it ->
+                RestorePoints.snapshotByName(
+                    state.forHistory(), inode.namespace(), new Name(it.snapshot())))
+        .filter(it -> it.view() == inode.id().view())
+        .isPresent();
   }
 
   /// Returns the inode with the fields of a value. Without one, a directory loses its fields, and a
