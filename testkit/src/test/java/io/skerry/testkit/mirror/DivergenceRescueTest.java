@@ -155,7 +155,10 @@ class DivergenceRescueTest extends TwoNamespaces {
       }
       files.shares().add(root + "shared", "user:bob", NamespaceRole.READER, _ -> {});
     }
-    putBoth("chmod", "renamed", "rewritten");
+    putBoth("chmod", "renamed", "rewritten", "log");
+    files.rename(a + "log", a + "log.1", false);
+    files.setMode(a + "log.1", 0400);
+    put(a + "log", "new", "alice", 0640);
     files.shares().remove(files.shares().list(a + "shared").getFirst(), _ -> {});
     files.setMode(a, files.stat(a).mode() & ~02);
     files.setMode(a + "chmod", 0600);
@@ -178,6 +181,7 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals(List.of(), result.unapplied());
     assertEquals(files.stat(a).mode(), files.stat(b).mode());
     assertEquals("alice 600 chmod", show(b + "chmod"));
+    assertEquals("alice 640 new", show(b + "log"));
     assertEquals("alice 600 renamed", show(b + "renamed2"));
     assertEquals("alice 400 from a", show(b + "rewritten"));
     for (String name : List.of("shared", "shared/both", "shared/edited", "shared/moved2")) {

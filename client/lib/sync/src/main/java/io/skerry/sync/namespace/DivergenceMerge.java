@@ -197,12 +197,7 @@ final class DivergenceMerge {
         Attributes changed = entry.attributes().withChanges(was, wanted);
         applied = apply(path.get(), entry, new Operation.SetAttributes(changed));
       }
-      if (!applied) {
-        restrict(path.get(), permissions);
-        applied =
-            permissions.grantsNothing()
-                && was.metadata().xattrs().equals(wanted.metadata().xattrs());
-      }
+      applied = applied || (restrict(path.get(), permissions) && onlyRestricts(was, wanted));
     }
     if (!applied) {
       rescue.notApplied(change);
@@ -220,28 +215,40 @@ final class DivergenceMerge {
       return;
     }
     Attributes was = oldBase.tree().attributes(before.get());
-    if (change.kind() == Kind.RENAMED && DivergenceRescue.needsSaving(change)) {
-      restrict(rescue.place(change.path()), new PermissionChange(was, entry.attributes()));
+    boolean moved = change.kind() == Kind.RENAMED && DivergenceRescue.needsSaving(change);
+    if (moved && stored.contains(path.get())) {
+      return; // Another file has taken the name.
     }
-    restrict(path.get(), new PermissionChange(was, old.attributes(old.stat(change.path()))));
+    var own = new PermissionChange(was, old.attributes(old.stat(change.path())));
+    var other = new PermissionChange(was, entry.attributes());
+    if (!restrict(path.get(), own) || (moved && !restrict(rescue.place(change.path()), other))) {
+      rescue.notApplied(change);
+    }
   }
 
-  /// A failback must not succeed without a restriction, so this repeats after a concurrent change.
-  private void restrict(String path, PermissionChange permissions) throws IOException {
-    for (int attempt = 0; permissions.after().differsInAccess(permissions.before()); attempt++) {
+  /// Returns false if the entry has no permissions that can be set, or keeps changing.
+  private boolean restrict(String path, PermissionChange permissions) throws IOException {
+    if (!permissions.after().differsInAccess(permissions.before())) {
+      return true;
+    }
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Entry entry = target.stat(path);
-      if (entry.isAbsent() || entry.type() == Entry.Type.LINK) {
-        return;
+      if (entry.type() != Entry.Type.FILE && !entry.isDirectory()) {
+        return entry.isAbsent();
       }
       Attributes next = permissions.restrict(entry.attributes());
       if (next.equals(entry.attributes())
           || apply(path, entry, new Operation.SetAttributes(next))) {
-        return;
-      } else if (attempt == MAX_ATTEMPTS) {
-        throw new IOException(
-            "cannot restrict the permissions of " + path + "; repeat the command");
+        return true;
       }
     }
+    return false;
+  }
+
+  private static boolean onlyRestricts(Attributes before, Attributes after) {
+    return after.hasOwner()
+        && new PermissionChange(before, after).grantsNothing()
+        && before.metadata().xattrs().equals(after.metadata().xattrs());
   }
 
   private static boolean sameMetadata(Attributes one, Attributes other) {
@@ -279,7 +286,7 @@ final class DivergenceMerge {
     rescue.saveCopy(path, file);
   }
 
-  /// Equal data is no conflict. If both sides have set attributes, the new primary's remain.
+  /// Equal data is no conflict. If both sides have set attributes, the narrower ones prevail.
   private void adoptAttributes(String path, FileStatus file, String place, Entry entry)
       throws IOException {
     Attributes wanted = old.attributes(file);
@@ -291,7 +298,13 @@ final class DivergenceMerge {
         || (before.isPresent() ? sameMetadata(was, wanted) : untouched)) {
       return;
     }
-    if (!untouched || !apply(place, entry, new Operation.SetAttributes(wanted))) {
+    if (untouched && apply(place, entry, new Operation.SetAttributes(wanted))) {
+      return;
+    }
+    var permissions = new PermissionChange(before.isPresent() ? was : entry.attributes(), wanted);
+    if (!restrict(place, permissions)
+        || !onlyRestricts(was, wanted)
+        || !onlyRestricts(wanted, target.stat(place).attributes())) {
       rescue.notApplied(Kind.MODIFIED, path, file);
     }
   }
