@@ -400,6 +400,7 @@ class MirroredPolicyClusterTest {
         user.attributes().set(home + i, name, new byte[65_400], FileAttributes.SetMode.ANY);
       }
     }
+    assertFails(ErrorCode.NAME_TOO_LONG, () -> user.stat(home + "d/".repeat(2_048)));
     files(paris).snapshots().create("home", "copied");
     runOnce(link);
     assertEquals(snapshots(paris, "home"), snapshots(lyon, "home"));

@@ -5,7 +5,6 @@ import io.skerry.client.SnapshotDiff.Change;
 import io.skerry.client.SnapshotDiff.Kind;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.FileType;
-import io.skerry.sync.OfflineException;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
@@ -15,13 +14,11 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.ReplayLog;
 import io.skerry.sync.internal.plan.PermissionChange;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +38,7 @@ final class DivergenceMerge {
   private final MergeAncestor base;
   private final TreeView primary;
   private final ClusterEndpoint target;
+  private final DivergenceWriter writer;
   private final TreeChanges mine;
   private final ReplayLog replayed;
   private volatile TreeChanges theirs = TreeChanges.NONE;
@@ -51,9 +49,6 @@ final class DivergenceMerge {
   /// The paths at the new primary that stand for a file of the former one.
   private final Set<String> stored = ConcurrentHashMap.newKeySet();
 
-  /// By inode of the new primary. A change of one hard link would fail a concurrent one of another.
-  private final Map<Long, Object> locks = new ConcurrentHashMap<>();
-
   private final Parallel parallel = new Parallel(CONCURRENT_CHANGES);
 
   DivergenceMerge(
@@ -61,6 +56,7 @@ final class DivergenceMerge {
     this.rescue = rescue;
     this.old = rescue.old();
     this.target = rescue.target();
+    this.writer = rescue.writer();
     this.mine = mine;
     this.oldBase = oldBase;
     this.base = base;
@@ -161,7 +157,7 @@ final class DivergenceMerge {
             && TreePath.name(from.get()).equals(TreePath.name(earlier))
             && (beside || !theirs.hasChangesWithin(from.get()))
             && !TreePath.isWithin(to, from.get());
-    if (!safe || !apply(from.get(), entry, new Operation.Move(to))) {
+    if (!safe || !writer.tryApply(from.get(), entry, new Operation.Move(to))) {
       return false;
     }
     theirs = TreeChanges.read(primary, common, Optional.empty());
@@ -195,7 +191,7 @@ final class DivergenceMerge {
       if (sameMetadata(entry.attributes(), was)
           && (permissions.grantsNothing() || !theirs.hasChangesWithin(path.get()))) {
         Attributes changed = entry.attributes().withChanges(was, wanted);
-        applied = apply(path.get(), entry, new Operation.SetAttributes(changed));
+        applied = writer.tryApply(path.get(), entry, new Operation.SetAttributes(changed));
       }
       applied = applied || (restrict(path.get(), permissions) && onlyRestricts(was, wanted));
     }
@@ -238,7 +234,7 @@ final class DivergenceMerge {
       }
       Attributes next = permissions.restrict(entry.attributes());
       if (next.equals(entry.attributes())
-          || apply(path, entry, new Operation.SetAttributes(next))) {
+          || writer.tryApply(path, entry, new Operation.SetAttributes(next))) {
         return true;
       }
     }
@@ -275,9 +271,7 @@ final class DivergenceMerge {
         found.isPresent() ? replacement(path, file, place, found.get()) : creation(path, file);
     try {
       if (attributes.isPresent() && entry.isAbsent() == found.isEmpty()) {
-        synchronized (lock(entry)) {
-          rescue.write(place, entry, file, attributes.get());
-        }
+        writer.write(place, entry, file, attributes.get());
         return;
       }
     } catch (StaleEntryException e) {
@@ -298,7 +292,7 @@ final class DivergenceMerge {
         || (before.isPresent() ? sameMetadata(was, wanted) : untouched)) {
       return;
     }
-    if (untouched && apply(place, entry, new Operation.SetAttributes(wanted))) {
+    if (untouched && writer.tryApply(place, entry, new Operation.SetAttributes(wanted))) {
       return;
     }
     var permissions = new PermissionChange(before.isPresent() ? was : entry.attributes(), wanted);
@@ -407,26 +401,8 @@ final class DivergenceMerge {
             : (before.isPresent() && isUnchanged(before.get(), found.get()))
                 || isReplayed(path.get(), found.get())
                 || oldBase.hasSeen(mine.later(earlier).orElse(earlier), primary, found.get());
-    if (!unchanged || !apply(path.get(), entry, new Operation.Delete())) {
+    if (!unchanged || !writer.tryApply(path.get(), entry, new Operation.Delete())) {
       rescue.notApplied(change);
     }
-  }
-
-  /// Returns false if the change was refused, for example because a directory is not empty.
-  private boolean apply(String path, Entry expected, Operation.Action action) throws IOException {
-    try {
-      synchronized (lock(expected)) {
-        rescue.apply(path, expected, action);
-      }
-      return true;
-    } catch (OfflineException | InterruptedIOException e) {
-      throw e;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private Object lock(Entry entry) {
-    return entry.isAbsent() ? new Object() : locks.computeIfAbsent(entry.id(), id -> new Object());
   }
 }

@@ -2,7 +2,6 @@ package io.skerry.sync.namespace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.SnapshotDiff;
 import io.skerry.client.error.SkerryException;
@@ -14,13 +13,10 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
-import io.skerry.sync.internal.endpoint.Outcome;
-import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Brings what only a former primary wrote to the new primary, before a failback overwrites it.
@@ -47,21 +42,18 @@ import java.util.function.Function;
 /// with theirs. If a directory has become something else, or admits more users than it did, its
 /// files go into a conflict copy of the directory.
 public final class DivergenceRescue {
-  private static final int BUFFER_BYTES = 256 << 10;
   private static final int OWNER = 0700;
 
   private final TreeView old;
   private final TreeView primary;
   private final ClusterEndpoint target;
+  private final DivergenceWriter writer;
   private final String label;
   private final ForkGroup tasks = TreeWalks.newGroup();
   private final Map<String, String> copies = new ConcurrentHashMap<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   private final List<SnapshotDiff.Change> unapplied =
       Collections.synchronizedList(new ArrayList<>());
-
-  /// The copy of each file with several names, or 0. Each value is its own lock.
-  private final Map<LinkedFile, AtomicLong> linked = new ConcurrentHashMap<>();
 
   /// The destination of each old directory. Guarded by this.
   private final Map<String, String> directories = new HashMap<>(Map.of("", ""));
@@ -75,8 +67,6 @@ public final class DivergenceRescue {
   /// Whether the new root admits more users than the old one did.
   private volatile boolean widerRoot;
 
-  private record LinkedFile(long inode, Attributes attributes) {}
-
   /// What the former primary had changed.
   ///
   /// @param copies the conflict copy of each saved path, including those of earlier attempts;
@@ -89,6 +79,7 @@ public final class DivergenceRescue {
     this.old = old;
     this.primary = primary;
     this.target = target;
+    this.writer = new DivergenceWriter(old, target);
     this.label = label;
   }
 
@@ -169,6 +160,10 @@ public final class DivergenceRescue {
     return target;
   }
 
+  DivergenceWriter writer() {
+    return writer;
+  }
+
   void notApplied(SnapshotDiff.Change change) {
     unapplied.add(change);
   }
@@ -236,7 +231,7 @@ public final class DivergenceRescue {
       String copy = conflictName(beside, path + file.versionId(), attempt);
       Optional<FileStatus> found = primary.find(copy);
       if (found.isEmpty()) {
-        write(copy, Entry.ABSENT, file, attributes(file));
+        writer.write(copy, Entry.ABSENT, file, attributes(file));
       }
       if (found.isEmpty() || isCopy(found.get(), file)) {
         copies.put(path, copy);
@@ -269,57 +264,6 @@ public final class DivergenceRescue {
 
   private String conflictName(String path, String unique, int attempt) {
     return ConflictName.of(path, label, Digest.of((unique + "/" + attempt).getBytes(UTF_8)));
-  }
-
-  /// Stores an old file. Its further names become hard links.
-  void write(String copy, Entry expected, FileStatus file, Attributes attributes)
-      throws IOException {
-    AtomicLong inode =
-        file.links() == 1
-            ? new AtomicLong()
-            : linked.computeIfAbsent(
-                new LinkedFile(file.inode(), attributes), unused -> new AtomicLong());
-    synchronized (inode) {
-      if (inode.get() == 0 || !link(copy, expected, inode.get())) {
-        inode.set(transfer(copy, expected, file, attributes).id());
-      }
-    }
-  }
-
-  /// Returns false if the first copy has been deleted, or belongs to another directory quota.
-  private boolean link(String path, Entry expected, long inode) throws IOException {
-    try {
-      target.link(path, expected, inode);
-      return true;
-    } catch (OfflineException | InterruptedIOException e) {
-      throw e;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private Entry transfer(String copy, Entry expected, FileStatus file, Attributes attributes)
-      throws IOException {
-    if (file.isSymbolicLink()) {
-      return apply(copy, expected, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
-    }
-    String tag = file.versionId() + "@" + file.ctime();
-    byte[] buffer = new byte[(int) Math.min(file.size(), BUFFER_BYTES)];
-    try (FileReader reader = old.open(file);
-        Sink sink = target.create(copy, expected, attributes, tag)) {
-      while (sink.position() < file.size()) {
-        long data = reader.nextData(sink.position());
-        sink.skip(data - sink.position());
-        try (InputStream in = reader.stream(data, reader.nextHole(data) - data)) {
-          for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-            sink.write(buffer, 0, count);
-          }
-        }
-      }
-      return sink.commit().entry();
-    } catch (SkerryException e) {
-      throw InvalidContentException.ofRead(e);
-    }
   }
 
   /// The root cannot have a conflict copy, so what it protected becomes private to its owner.
@@ -375,7 +319,7 @@ public final class DivergenceRescue {
   private boolean provide(String path, Attributes wanted) throws IOException {
     Entry found = target.stat(path);
     if (found.isAbsent()) {
-      apply(path, Entry.ABSENT, new Operation.MakeDirectory(wanted));
+      writer.apply(path, Entry.ABSENT, new Operation.MakeDirectory(wanted));
       return true;
     }
     return found.isDirectory()
@@ -387,14 +331,5 @@ public final class DivergenceRescue {
     int readAndSearch = 5;
     return (AttributeMerge.everyone(then) & readAndSearch) != readAndSearch
         && !AttributeMerge.includes(then, now);
-  }
-
-  /// Returns the resulting entry.
-  Entry apply(String path, Entry expected, Operation.Action action) throws IOException {
-    Outcome outcome = target.apply(List.of(new Operation(path, expected, action))).get(0);
-    if (outcome instanceof Outcome.Failed failed) {
-      throw failed.cause();
-    }
-    return ((Outcome.Applied) outcome).entry();
   }
 }
