@@ -150,6 +150,7 @@ public final class HealthCheck {
                 pauses.activities().stream(),
                 syncJobs.note().stream(),
                 mirrors.activities().stream(),
+                mirrors.unlinked(snapshot).stream(),
                 tiering.activities().stream(),
                 progress.describe(work).stream().filter(it -> !problems.isEmpty()),
                 placementActivities(snapshot, repair),

@@ -30,6 +30,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   /// A link is behind if its lag exceeds two intervals by this much.
   private static final long LAG_GRACE_MILLIS = 5 * 60_000;
 
+  private static final int MAX_LISTED = 20;
   private static final long IMPORT_WARNING_MILLIS = Duration.ofDays(7).toMillis();
 
   /// Reads the links from the local replicas.
@@ -67,6 +68,29 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
                             Subject.namespace(name),
                             "/" + name + ' ' + describe(link)))));
     return lines;
+  }
+
+  /// Names the namespaces without a link, if others are mirrored to another cluster.
+  Optional<HealthNotice> unlinked(RootGroupSnapshot snapshot) {
+    List<String> names =
+        snapshot.namespaces().stream()
+            .map(Namespace::name)
+            .filter(it -> !links.containsKey(it))
+            .sorted()
+            .toList();
+    boolean mirrored =
+        all()
+            .filter(it -> it.role() == MirrorConfig.Role.PRIMARY)
+            .anyMatch(it -> !it.config().peer().clusterId().equals(snapshot.clusterId()));
+    if (!mirrored || names.isEmpty()) {
+      return Optional.empty();
+    }
+    int listed = Math.min(names.size(), MAX_LISTED);
+    String text =
+        "not mirrored, and unavailable after a failover: /"
+            + String.join(", /", names.subList(0, listed))
+            + (listed == names.size() ? "" : " and " + (names.size() - listed) + " more");
+    return Optional.of(new HealthNotice(NoticeCode.NAMESPACE_NOT_MIRRORED, Subject.CLUSTER, text));
   }
 
   /// Returns a warning for each link whose recent imports differ from their source.

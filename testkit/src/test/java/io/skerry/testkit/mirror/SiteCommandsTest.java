@@ -81,7 +81,9 @@ class SiteCommandsTest {
           "two: the link is paused");
       a.run(0, "mirror resume two");
       a.expect(0, "mirror switchover --all --to-peer DIR", "2 of 2 link(s) done");
-      replace(sites, b, Administrator.of(sites.addEmptySite("c"), root));
+      Administrator c = Administrator.of(sites.addEmptySite("c"), root);
+      replace(sites, b, c);
+      rebuildReplica(sites, b, c);
     }
   }
 
@@ -111,6 +113,8 @@ class SiteCommandsTest {
     b.run(0, "mirror create --all --pull --token-file token DIR");
     b.run(0, "mirror run --once DIR");
     a.expect(0, "namespace create later", "not mirrored to b");
+    a.expect(0, "mirror status", "no link to b protects", "/later");
+    assertTrue(a.cli().run(List.of("--as", "admin", "health")).out().contains("/later, /"));
   }
 
   private static void failOver(Administrator a, Administrator b) {
@@ -145,5 +149,23 @@ class SiteCommandsTest {
     b.run(0, "mirror switchover --all --partner c --to-peer DIR");
     assertEquals("isolated", c.run(0, "cat /one/file"));
     c.write("/one/file", "at c");
+  }
+
+  /// Site c replaces the lost replica a, and runs a new service.
+  private static void rebuildReplica(TwoSites sites, Administrator b, Administrator other)
+      throws IOException {
+    var c = new Administrator(other.cli(), other.links().resolveSibling("links-c"));
+    c.takeTokens(b, "two");
+    c.expect(2, "mirror create --all --pull --replace --token-file token DIR", "mirror token");
+    c.expect(1, "mirror create --all --pull --token-file token DIR", "mirror token --replace");
+    b.run(0, "mirror run two --once DIR");
+    b.expect(1, "mirror token two --replace", "still reaches a");
+    sites.a().admin().cluster().mirrors().revoke(sites.a().link("two").principal());
+    await().atMost(TwoSites.TIMEOUT).untilAsserted(() -> b.run(1, "mirror run two --once DIR"));
+    b.write("/two/file", "at b");
+    c.takeTokens(b, "two --replace");
+    c.run(0, "mirror create --all --pull --token-file token DIR");
+    c.run(0, "mirror run --once DIR");
+    assertEquals("at b", c.run(0, "cat /two/file"));
   }
 }

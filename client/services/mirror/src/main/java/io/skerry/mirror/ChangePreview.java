@@ -1,6 +1,7 @@
 package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.mirror.SiteOperations.Change;
@@ -55,7 +56,10 @@ public record ChangePreview(
     }
     List<String> warnings = new ArrayList<>();
     if (wholeSite) {
-      warnings.addAll(unlinked(admin, links.getFirst(), change));
+      (change == Change.FAILOVER
+              ? unlinkedAtPartner(admin.cluster(), links.getFirst())
+              : unlinked(admin.cluster(), links.getFirst()))
+          .ifPresent(warnings::add);
     }
     DisconnectedClients disconnected =
         change == Change.FAILOVER ? DisconnectedClients.of(admin, links) : DisconnectedClients.NONE;
@@ -149,32 +153,32 @@ public record ChangePreview(
     };
   }
 
-  /// A partner states only the number of its namespaces.
-  private static List<String> unlinked(Skerry admin, MirrorLink any, Change change)
-      throws IOException {
-    String partner = any.peer().siteName();
-    List<String> linked =
-        admin.cluster().mirrors().list().stream()
-            .filter(it -> it.peer().clusterId().equals(any.peer().clusterId()))
-            .map(MirrorLink::namespace)
-            .toList();
-    if (change == Change.FAILOVER) {
-      int missing = any.status().partnerNamespaces() - linked.size();
-      return missing <= 0
-          ? List.of()
-          : List.of(
-              "%d namespace(s) of %s have no link to this site, and stay unavailable"
-                  .formatted(missing, partner));
-    }
+  /// Names this cluster's namespaces that have no link to a link's partner.
+  public static Optional<String> unlinked(ClusterAdmin cluster, MirrorLink any) throws IOException {
     List<String> names =
-        admin.cluster().namespaces().stream()
-            .map(NamespaceStatus::name)
-            .filter(it -> !linked.contains(it))
-            .toList();
-    return names.isEmpty()
-        ? List.of()
-        : List.of(
-            "these namespaces have no link to %s, and stay here: %s"
-                .formatted(partner, String.join(", ", names)));
+        new ArrayList<>(cluster.namespaces().stream().map(NamespaceStatus::name).toList());
+    names.removeAll(linked(cluster, any));
+    return Optional.of(
+            "no link to %s protects /%s; to add one, see: skerry mirror token --help"
+                .formatted(any.peer().siteName(), String.join(", /", names)))
+        .filter(_ -> !names.isEmpty());
+  }
+
+  /// A partner states only the number of its namespaces, because it may keep some from this site.
+  private static Optional<String> unlinkedAtPartner(ClusterAdmin cluster, MirrorLink any)
+      throws IOException {
+    int missing = any.status().partnerNamespaces() - linked(cluster, any).size();
+    return Optional.of(
+            ("%d namespace(s) of %s have no link to this site, and stay unavailable; skerry mirror"
+                    + " status names them there")
+                .formatted(missing, any.peer().siteName()))
+        .filter(_ -> missing > 0);
+  }
+
+  private static List<String> linked(ClusterAdmin cluster, MirrorLink any) throws IOException {
+    return cluster.mirrors().list().stream()
+        .filter(it -> it.peer().clusterId().equals(any.peer().clusterId()))
+        .map(MirrorLink::namespace)
+        .toList();
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.JoinKey;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.proto.types.SiteLocations;
@@ -132,6 +133,28 @@ public final class MirrorPairing {
     NamespaceSpec spec = NamespaceSpec.of(name);
     cluster.createNamespace(spec.fittedTo(cluster.describe()));
     return true;
+  }
+
+  /// Deletes the links of some namespaces to a partner that is permanently lost, so that a new
+  /// cluster can pull them.
+  ///
+  /// @return the deleted links
+  /// @throws IOException before deleting any, if one still works or they have different partners
+  public static List<MirrorLink> deleteLostLinks(Mirrors mirrors, Set<String> namespaces)
+      throws IOException {
+    List<MirrorLink> links =
+        mirrors.list().stream().filter(it -> namespaces.contains(it.namespace())).toList();
+    if (links.stream().map(it -> it.peer().clusterId()).distinct().count() > 1) {
+      throw new IOException(
+          "the links lead to several sites; end those to the lost one with skerry mirror delete");
+    }
+    for (MirrorLink link : links) {
+      PairingPlan.requireLost(link);
+    }
+    for (MirrorLink link : links) {
+      mirrors.delete(link.namespace(), link.id());
+    }
+    return links;
   }
 
   /// Pairs two namespaces. Changes no files in either. Idempotent and thread-safe.
@@ -373,8 +396,12 @@ public final class MirrorPairing {
     try {
       remote.mirrors().create(there);
     } catch (SkerryException e) {
+      String advice =
+          e.errorCode() == ErrorCode.ALREADY_EXISTS && mode == Mode.PULL
+              ? " or, if its replica is permanently lost, run skerry mirror token --replace there"
+              : "";
       throw new SkerryException(
-          e.errorCode(), "", "at " + here.peer().siteName() + ": " + e.getMessage(), e);
+          e.errorCode(), "", "at " + here.peer().siteName() + ": " + e.getMessage() + advice, e);
     }
     if (plan.replaced().isPresent()) {
       mirrors.delete(namespace, plan.replaced().get().id());

@@ -64,7 +64,9 @@ record PairingPlan(
     }
     String name = validName(request.name().orElse(request.namespace()));
     Optional<MirrorLink> replaced =
-        request.replace() ? lostLink(request, links, name) : Optional.empty();
+        request.replace() && request.mode() != Mode.PULL
+            ? lostLink(request, links, name)
+            : Optional.empty();
     links = links.stream().filter(it -> !replaced.equals(Optional.of(it))).toList();
     for (MirrorLink link : admin.cluster().mirrors().list()) {
       if (link.name().equals(name)
@@ -97,17 +99,19 @@ record PairingPlan(
       }
       return Optional.empty();
     }
-    MirrorLink link = candidates.getFirst();
-    if (!link.role().isWritable() || request.mode() == Mode.PULL) {
+    requireLost(candidates.getFirst());
+    return Optional.of(candidates.getFirst());
+  }
+
+  static void requireLost(MirrorLink link) throws IOException {
+    if (!link.role().isWritable()) {
       throw new IOException(
-          "only a primary can replace its partner, and without --pull; see: skerry mirror status "
-              + link.name());
+          "only a primary can replace its partner; see: skerry mirror status " + link.name());
     } else if (ChangePreview.reachesPartner(link)) {
       throw new IOException(
           "mirror %1$s still reaches %2$s; to end it anyway, run: skerry mirror delete %1$s"
               .formatted(link.name(), link.peer().siteName()));
     }
-    return Optional.of(link);
   }
 
   private static MirrorToken parse(String text) throws SkerryException {

@@ -71,6 +71,10 @@ public enum NoticeCode implements DiagnosticCode {
   COMPACTION_PENDING("Fragmented files are waiting to be compacted.", "Keep a worker up."),
   SITE_GUARANTEE("A namespace with `min-sites` would survive the loss of any one site.", "None."),
   ASYNC_SITE_BACKLOG("The backlog and recovery point of an asynchronous site.", "None."),
+  NAMESPACE_NOT_MIRRORED(
+      "This cluster mirrors namespaces to another one, but some have no link. A failover would"
+          + " leave them unavailable.",
+      "Link them with `skerry mirror token` and `create`, unless that is intended."),
   MIRROR_PROGRESS("The lag, backlog and recovery point of a mirror link.", "None."),
   SYNC_JOBS_OVERDUE(
       "Some sync jobs have not reported in time, usually because their devices are switched "

@@ -2,12 +2,14 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.transport.security.MirrorToken;
@@ -17,6 +19,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,6 +121,10 @@ final class MirrorCreate extends Subcommand {
   public Integer call() throws IOException {
     if (pull && twoWay) {
       throw CommandException.usage("--pull and --two-way cannot be combined");
+    } else if (pull && replace) {
+      throw CommandException.usage(
+          "only the primary can end its links to a lost replica; add --replace to skerry mirror"
+              + " token there, and omit it here");
     } else if (all != operands.isEmpty()) {
       throw CommandException.usage("specify either namespaces or --all");
     }
@@ -172,8 +180,15 @@ final class MirrorCreate extends Subcommand {
 
   private void pair(Skerry admin, List<MirrorPairing.Request> requests) throws IOException {
     String earlierName = siteName.apply(admin.cluster(), terminal());
-    List<MirrorPairing.Result> results = new ArrayList<>();
-    try {
+    List<MirrorPairing.Result> results = new CopyOnWriteArrayList<>();
+    try (CancelOnSignal signal = new CancelOnSignal(Duration.ZERO)) {
+      signal.onSignal(
+          () ->
+              terminal()
+                  .note(
+                      ("interrupted after %d of %d namespace(s); repeat the command on this"
+                              + " machine before the tokens expire")
+                          .formatted(results.size(), requests.size())));
       pair(admin, requests, results);
     } finally {
       if (results.isEmpty()) {
@@ -206,27 +221,13 @@ final class MirrorCreate extends Subcommand {
     }
     print(results);
     if (all && !pull && !results.isEmpty()) {
-      noteUnlinked(admin, own, results.getFirst().link().peer().clusterId());
+      ChangePreview.unlinked(admin.cluster(), results.getFirst().link())
+          .ifPresent(terminal()::note);
     }
     if (failed || results.isEmpty()) {
       throw CommandException.of(
           "linked %d of %d namespace(s); unless a token was refused, repeat the command here"
               .formatted(results.size(), requests.size()));
-    }
-  }
-
-  private void noteUnlinked(Skerry admin, List<String> namespaces, String partner)
-      throws IOException {
-    List<String> missing = new ArrayList<>(namespaces);
-    admin.cluster().mirrors().list().stream()
-        .filter(it -> it.peer().clusterId().equals(partner))
-        .forEach(it -> missing.remove(it.namespace()));
-    if (!missing.isEmpty()) {
-      terminal()
-          .note(
-              "some namespaces have no link; to add them, run at the other cluster:"
-                  + " skerry mirror token "
-                  + String.join(" ", missing));
     }
   }
 

@@ -4,12 +4,16 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.sync.FolderOptions;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.ChangePreview;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,8 +46,20 @@ final class MirrorStatus extends Subcommand {
             printLine("no links; see: skerry mirror create --help");
           } else {
             links.forEach(this::print);
+            if (name.isEmpty()) {
+              printUnlinked(cluster, all);
+            }
           }
         });
+  }
+
+  private void printUnlinked(ClusterAdmin cluster, List<MirrorLink> links) throws IOException {
+    Set<String> partners = new HashSet<>(Set.of(cluster.describe().cluster()));
+    for (MirrorLink link : links) {
+      if (link.role() == MirrorConfig.Role.PRIMARY && partners.add(link.peer().clusterId())) {
+        ChangePreview.unlinked(cluster, link).ifPresent(this::printLine);
+      }
+    }
   }
 
   private void print(MirrorLink link) {

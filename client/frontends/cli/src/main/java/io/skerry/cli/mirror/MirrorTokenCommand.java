@@ -4,6 +4,8 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.MirrorPairing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +42,11 @@ final class MirrorTokenCommand extends Subcommand {
   @Option(names = "--all", description = "Include every namespace of this cluster.")
   private boolean all;
 
+  @Option(
+      names = "--replace",
+      description = "Delete each namespace's link to a partner that is permanently lost.")
+  private boolean replace;
+
   @Parameters(paramLabel = "NAMESPACE", description = "Names of namespaces in this cluster.")
   private List<String> operands = List.of();
 
@@ -58,6 +65,11 @@ final class MirrorTokenCommand extends Subcommand {
           var _ = siteName.apply(cluster, terminal());
           if (all) {
             cluster.namespaces().forEach(it -> names.add(it.name()));
+          }
+          if (replace) {
+            for (MirrorLink link : MirrorPairing.deleteLostLinks(cluster.mirrors(), names)) {
+              terminal().note("deleted mirror " + link.name() + " to " + link.peer().siteName());
+            }
           }
           List<Result> results = new ArrayList<>();
           for (String name : names) {

@@ -1,6 +1,7 @@
 package io.skerry.cli.mirror;
 
 import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
@@ -16,6 +17,7 @@ import io.skerry.mirror.SiteOperations.Change;
 import io.skerry.mirror.SiteOperations.Outcome;
 import io.skerry.mirror.SiteOperations.State;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -148,13 +150,26 @@ abstract class RoleSubcommand extends Subcommand {
   /// Performs the change and prints the outcomes.
   final int perform(Skerry admin, List<MirrorLink> links, Optional<LinkRoot> root, boolean force)
       throws IOException {
-    List<Outcome> outcomes =
+    SiteOperations operations =
         new SiteOperations(
-                admin,
-                root.map(it -> new MirrorHost(it.path(context()))),
-                (link, line) -> terminal().note(all ? link + ": " + line : line))
-            .run(links, change, force);
-    return print(outcomes, links.getFirst().peer().siteName());
+            admin,
+            root.map(it -> new MirrorHost(it.path(context()))),
+            (link, line) -> terminal().note(all ? link + ": " + line : line));
+    // Every step survives a crash, so the exit need not wait.
+    try (CancelOnSignal signal = new CancelOnSignal(Duration.ZERO)) {
+      signal.onSignal(() -> terminal().note(interruption()));
+      return print(operations.run(links, change, force), links.getFirst().peer().siteName());
+    }
+  }
+
+  private String interruption() {
+    return "interrupted; %sa namespace whose %s is unfinished can stay read-only until you repeat"
+            .formatted(
+                change == Change.FAILOVER
+                    ? ""
+                    : "a running service completes the requests made so far; otherwise ",
+                change.label())
+        + " the command; see: skerry mirror status";
   }
 
   private int print(List<Outcome> outcomes, String other) {
