@@ -1,6 +1,5 @@
 package io.skerry.sync.namespace;
 
-
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
