@@ -59,6 +59,18 @@ public record RecordRollback(
         && !all.contains(evidence)) {
       all.add(evidence);
     }
+    boolean first = row.evidence().isEmpty() && !all.isEmpty();
+    return new Rollback(
+        first ? nowMillis : row.detectedMillis(),
+        row.acknowledgedMillis(),
+        all,
+        toRepeat(state),
+        row.settled());
+  }
+
+  /// Adds the witnessed revocations to the listed ones, and drops those that a later one replaces.
+  private List<RevocationEntry> toRepeat(StateReader state) {
+    Rollback row = state.rollback();
     List<RevocationEntry> known = new ArrayList<>(witnessed.entries());
     known.addAll(row.lost());
     // Numbers repeat after a rollback, so those of an earlier one must not count.
@@ -66,25 +78,17 @@ public record RecordRollback(
         .filter(
             it -> witnessed.entries().stream().anyMatch(seen -> seen.timeline() == it.timeline()))
         .forEach(known::add);
-    List<RevocationEntry> lost =
-        Stream.concat(row.lost().stream(), lost(state).stream())
-            .distinct()
-            .filter(it -> known.stream().noneMatch(later -> later.supersedes(it)))
-            .filter(it -> !row.settled().contains(it))
-            .limit(Rollback.MAX_LOST)
-            .sorted(Comparator.comparingLong(RevocationEntry::number))
-            .toList();
-    boolean first = row.evidence().isEmpty() && !all.isEmpty();
-    return new Rollback(
-        first ? nowMillis : row.detectedMillis(),
-        row.acknowledgedMillis(),
-        all,
-        lost,
-        row.settled());
+    return Stream.concat(row.lost().stream(), unmatched(state).stream())
+        .distinct()
+        .filter(it -> known.stream().noneMatch(later -> later.supersedes(it)))
+        .filter(it -> !row.settled().contains(it))
+        .limit(Rollback.MAX_LOST)
+        .sorted(Comparator.comparingLong(RevocationEntry::number))
+        .toList();
   }
 
   /// Returns the witnessed revocations that this history has neither made nor repeated.
-  private List<RevocationEntry> lost(StateReader state) {
+  private List<RevocationEntry> unmatched(StateReader state) {
     List<RevocationEntry> own = state.recentRevocations().entries();
     List<RevocationEntry> lost = new ArrayList<>(witnessed.entries());
     lost.removeAll(own);
