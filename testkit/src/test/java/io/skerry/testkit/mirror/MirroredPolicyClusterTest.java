@@ -34,6 +34,7 @@ import io.skerry.client.s3.ContentTag;
 import io.skerry.client.s3.ObjectMetadata;
 import io.skerry.client.s3.ObjectWriter;
 import io.skerry.client.s3.WriteCondition;
+import io.skerry.client.spi.Scopes;
 import io.skerry.metadata.store.Directories;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.LinkDirectory;
@@ -41,6 +42,7 @@ import io.skerry.mirror.MirrorOperations;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.SiteOperations;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.SyncListener;
@@ -302,6 +304,9 @@ class MirroredPolicyClusterTest {
     for (int i = 0; i < 40; i++) {
       share(paris, top + '/' + i, "user:bob");
     }
+    admin(paris)
+        .createAccessToken(
+            "bob", "deep", TIMEOUT.multipliedBy(10), Scopes.of(files(paris), top + "/0", true));
     for (int i = 0; i < 4; i++) {
       String below = "/deep/next" + directory.substring("/deep".length());
       files(paris).createDirectories(below, 0755);
@@ -309,6 +314,9 @@ class MirroredPolicyClusterTest {
       files(paris).rename("/deep/next", top, false);
     }
     runOnce(link);
+    assertTrue(
+        admin(lyon).credentials().listAll(CredentialKind.TOKEN).stream()
+            .anyMatch(it -> it.note().equals("deep")));
     MirrorLink replica = lyon.link("deep");
     assertTrue(replica.status().omissions().getFirst().contains("too long"));
     assertTrue(admin(lyon).health().toString().contains("mirror deep omits"));

@@ -110,10 +110,11 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
   }
 
   private boolean isDue(StateReader state, Namespace row, SnapshotSchedule schedule) {
+    // Until its first import, a former primary has only the schedule that has moved to the new one.
     HistoryPolicy active =
-        row.replicaSchedule()
-            .filter(_ -> Namespaces.isReplica(state, namespace))
-            .orElse(row.history());
+        Namespaces.isReplica(state, namespace)
+            ? row.replicaSchedule().orElse(HistoryPolicy.NONE)
+            : row.history();
     return schedule.retainedCount(active) > 0
         && RestorePoints.snapshotByName(state, namespace, name(state, schedule)).isEmpty();
   }

@@ -21,6 +21,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.deletion.DeleteNamespace;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.PurgeVersions;
+import io.skerry.metadata.command.policy.ImportPolicy;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.snapshot.CreateSnapshot;
 import io.skerry.metadata.command.snapshot.DeleteSnapshot;
@@ -32,7 +33,9 @@ import io.skerry.metadata.health.MirrorHealth;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -356,6 +359,8 @@ class MirrorCommandsTest {
     fixture.runOk(
         NamespaceUpdates.of(
             ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1)));
+    Mirror replica = fixture.store().get(Mirror.key(NAMESPACE, 0)).orElseThrow();
+    fixture.runOk(new ImportPolicy(0, replica, Baseline.NONE, MirroredPolicy.INITIAL));
     assertDone(write(SERVICE));
     fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
     assertEquals(List.of(), snapshots());

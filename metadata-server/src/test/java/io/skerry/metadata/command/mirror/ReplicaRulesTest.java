@@ -301,6 +301,16 @@ class ReplicaRulesTest {
   }
 
   @Test
+  void formerPrimaryTakesNoSnapshotBeforeItsFirstImport() {
+    fixture.runOk(
+        NamespaceUpdates.of(
+            ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 2)));
+    start(Role.REPLICA);
+    endRound();
+    assertEquals(List.of(), snapshots());
+  }
+
+  @Test
   void replicaIsClosedUntilItHasARecoveryPoint() {
     start(Role.REPLICA);
     importSettings(NamespaceSettings.EMPTY);

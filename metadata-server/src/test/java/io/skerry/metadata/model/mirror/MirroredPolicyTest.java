@@ -10,9 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Merges the policies of the two sides of a two-way link.
+/// Merges the policies of the two sides of a link.
 class MirroredPolicyTest {
   private static final int UID = 7;
 
@@ -75,6 +76,20 @@ class MirroredPolicyTest {
     settle();
     assertEquals(NONE, first.role());
     assertEquals(100, first.own.settings().get(QUOTA_BYTES));
+  }
+
+  @Test
+  void failbackGivesNoAudienceTheOtherSidesRole() {
+    MirroredPolicy base = everybody(READER, "a");
+    MirroredPolicy opened = everybody(READER, "a", "b");
+    assertEquals(opened, new MirroredPolicy.Merge(opened, base, base, base).failback());
+    assertEquals(
+        base, new MirroredPolicy.Merge(opened, base, everybody(WRITER, "a"), base).failback());
+  }
+
+  private static MirroredPolicy everybody(NamespaceRole role, String... audience) {
+    MirroredPolicy initial = MirroredPolicy.INITIAL;
+    return initial.withRoles(initial.roles().withDefaultRole(role).withAudience(Set.of(audience)));
   }
 
   @Test
