@@ -21,8 +21,13 @@ public record BackupManifest(
     BackupKey key, long createdMillis, LogPosition position, String attempt, int objects) {
   private static final Pattern TEXT =
       Pattern.compile(
-          "created=(\\d{1,18})\ntimeline=([0-9a-f]{16})\nindex=(\\d{1,18})\n"
-              + "attempt=([0-9a-f]{16})\nobjects=(\\d{1,9})\n");
+          """
+          created=(\\d{1,18})
+          timeline=([0-9a-f]{16})
+          index=(\\d{1,18})
+          attempt=([0-9a-f]{16})
+          objects=(\\d{1,9})
+          """);
 
   /// @throws IOException if the manifest is corrupt
   static BackupManifest decode(BackupKey key, byte[] bytes) throws IOException {

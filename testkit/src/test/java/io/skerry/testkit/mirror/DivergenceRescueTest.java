@@ -11,6 +11,7 @@ import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.SnapshotDiff;
+import io.skerry.client.spi.InodePath;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
@@ -283,6 +284,24 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals(3, files.list(there).toList().size());
     assertEquals("alice 600 new", show(there + "new"));
     assertEquals("alice 600 new", show(b + beyondFeed + "new"));
+  }
+
+  @Test
+  void pathsThatAreTooLongForADiffAreReported() throws IOException {
+    putBoth();
+    String namespace = "/" + first.namespace();
+    String deepest = namespace;
+    for (int i = 0; i < 70; i++) {
+      long inode = files.createDirectory(deepest + '/' + "d".repeat(250), 0755).inode();
+      deepest = InodePath.of(namespace, inode);
+    }
+    put(a + "new", "new", "alice", 0600);
+    files.snapshots().create(first.namespace(), "last");
+
+    assertEquals(
+        List.of("(paths of more than 16,384 characters)"),
+        rescue("common").unapplied().stream().map(SnapshotDiff.Change::path).toList());
+    assertEquals("alice 600 new", show(b + "new"));
   }
 
   @Test

@@ -143,6 +143,7 @@ final class FailoverClients implements AutoCloseable {
     return TokenAccess.of(environment, Optional.empty(), Optional.empty()).orElseThrow();
   }
 
+  @SuppressWarnings("StreamResourceLeak") // closed with its file system
   private Check nio() throws IOException {
     Map<String, ?> settings = Map.of("client", sites.a().cluster().config("alice", ""));
     var files = own(FileSystems.newFileSystem(URI.create("skerry://failover/"), settings));

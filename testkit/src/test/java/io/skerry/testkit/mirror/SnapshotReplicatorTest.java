@@ -21,8 +21,10 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
+import io.skerry.sync.Verification;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.sync.namespace.SnapshotReplicator;
+import io.skerry.sync.namespace.TreeComparison;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -102,6 +104,34 @@ class SnapshotReplicatorTest {
     }
     mirror();
     assertEquals(0, mirror().changes());
+  }
+
+  @Test
+  void pathsThatAreTooLongForADiffDoNotStopARound() throws IOException {
+    mirror();
+    String name = "/" + "d".repeat(250);
+    String deepest = source;
+    for (int i = 0; i < 70; i++) {
+      deepest = InodePath.of(source, files.createDirectory(deepest + name, 0755).inode());
+    }
+    commit(round(SyncListener.NONE));
+    write("/moved", MIB);
+    commit(round(SyncListener.NONE));
+
+    files.rename(source + "/moved", deepest + "/file", false);
+    SyncReport report = round(SyncListener.NONE);
+    commit(report);
+
+    assertEquals(List.of(0L, 1L), List.of(report.uploaded().bytes(), report.uploaded().moved()));
+    Verification result =
+        TreeComparison.compare(
+            new MirrorSide(client, source.substring(1)),
+            new MirrorSide(client, target.substring(1)),
+            common,
+            0,
+            SyncListener.NONE);
+    assertEquals(List.of(), result.differences());
+    assertEquals(MIB, result.bytes());
   }
 
   @Test

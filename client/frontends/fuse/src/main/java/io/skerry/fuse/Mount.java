@@ -51,10 +51,6 @@ public final class Mount implements AutoCloseable {
   private static final String HANDOVER_EFFECT =
       ", the mirror's new primary; locks have ended, and files that were open fail with ESTALE";
 
-  private static final String ADMINISTRATOR_WARNING =
-      "warning: an administrator's mount does not follow /%s to site %s in a failover; mount it"
-          + " as a user, with skerry user impersonate for allow_other";
-
   private final Skerry skerry;
   private final WriteBackCache writeBack;
   private final MountPoint mountPoint;
@@ -144,7 +140,14 @@ public final class Mount implements AutoCloseable {
         skerry.cluster().partners().locateNamespaces().namespaces().stream()
             .filter(it -> it.namespace().equals(namespace))
             .flatMap(it -> it.partners().stream())
-            .forEach(it -> log.accept(ADMINISTRATOR_WARNING.formatted(namespace, it.name())));
+            .map(it -> "/" + namespace + " to site " + it.name())
+            .forEach(
+                it ->
+                    log.accept(
+                        "warning: an administrator's mount does not follow "
+                            + it
+                            + " in a failover; mount it as a user, with skerry user"
+                            + " impersonate for allow_other"));
       }
     } catch (SkerryException e) {
       // The mount works without this advice.

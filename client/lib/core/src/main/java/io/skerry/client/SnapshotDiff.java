@@ -30,6 +30,7 @@ public interface SnapshotDiff extends Iterator<SnapshotDiff.Change> {
       Kind kind, FileType type, String path, Optional<String> from, boolean dataChanged) {}
 
   /// Returns whether changes have been left out so far because the caller may not list their
-  /// directory or one of its ancestors. A rename with one such path appears as created or deleted.
+  /// directory or one of its ancestors, or because the directory's path exceeds 16,384 characters.
+  /// A rename with one such path appears as created or deleted.
   boolean isIncomplete();
 }

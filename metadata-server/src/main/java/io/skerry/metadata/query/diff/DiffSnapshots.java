@@ -33,10 +33,12 @@ public record DiffSnapshots(
     Optional<DiffCursor> cursor,
     int maxRows) {
   private static final int MAX_PATH_CHARS = 256 * 1024;
+  private static final int MAX_STEP_ROWS = 256;
 
   /// A page, which may be empty even if more follow.
   ///
-  /// @param incomplete whether paths that the caller may not list were left out
+  /// @param incomplete whether paths were left out that are too long or that the caller may not
+  ///   list
   public record Page(List<Group> groups, boolean incomplete, Optional<DiffCursor> next) {}
 
   /// Differences found through one changed inode. A group can continue on the next page. If the
@@ -75,8 +77,10 @@ public record DiffSnapshots(
     List<Group> groups = new ArrayList<>();
     Optional<DiffCursor> next = Optional.of(start);
     int chars = 0;
+    int uncounted = 0;
     do {
       DiffCursor at = next.orElseThrow();
+      int before = state.rows;
       next =
           at.phase() == DiffCursor.Phase.DONE ? changed.next(at) : Optional.of(comparison.step(at));
       List<Difference> found = comparison.drain();
@@ -84,7 +88,10 @@ public record DiffSnapshots(
         groups.add(new Group(at.generation(), at.inode(), found));
         chars += found.stream().mapToInt(it -> it.path().length() + it.oldPath().length()).sum();
       }
-    } while (next.isPresent() && state.rows < maxRows && chars < MAX_PATH_CHARS);
+      // Each page reads the ancestors again, which must not leave one entry per page in a deep
+      // tree.
+      uncounted = Math.max(uncounted, state.rows - before - MAX_STEP_ROWS);
+    } while (next.isPresent() && state.rows - uncounted < maxRows && chars < MAX_PATH_CHARS);
     return new Page(groups, comparison.isIncomplete(), next);
   }
 

@@ -26,12 +26,18 @@ import java.util.TreeMap;
 
 /// One side of a diff: a snapshot or the live tree. Caches rows for one page. Not thread-safe.
 final class TreeState {
+  /// Directories with longer paths are treated as not listable. Users can create them by renames.
+  private static final int MAX_PATH_CHARS = 16 * 1024;
+
   private final HistoryPermissions permissions;
   private final StateReader rows;
   private final int namespace;
   private final int view;
   private final Map<Long, Optional<Inode>> inodes = new TreeMap<>();
   private final Map<Long, Access> directories = new TreeMap<>();
+
+  /// The path length of each listable directory.
+  private final Map<Long, Integer> lengths = new TreeMap<>();
 
   private enum Access {
     UNREACHABLE,
@@ -153,8 +159,11 @@ final class TreeState {
       }
     }
     for (Inode ancestor : ancestors) {
-      if (access == Access.LISTABLE && !mayList(ancestor)) {
-        access = Access.HIDDEN;
+      if (access == Access.LISTABLE) {
+        int length =
+            lengths.getOrDefault(ancestor.parent(), -1) + 1 + ancestor.extras().name().length();
+        lengths.put(ancestor.id().value(), length);
+        access = length <= MAX_PATH_CHARS && mayList(ancestor) ? access : Access.HIDDEN;
       }
       directories.put(ancestor.id().value(), access);
     }

@@ -56,7 +56,10 @@ public final class SnapshotDiffCommand extends SnapshotSubcommand {
       printLine(first ? "[]" : "]");
     }
     if (diff.isIncomplete()) {
-      terminal().error("warning: changes in directories that you cannot list are not shown");
+      terminal()
+          .error(
+              "warning: changes in directories that you cannot list, or whose paths are"
+                  + " too long, are not shown");
     }
   }
 }

@@ -5,7 +5,6 @@ import io.skerry.client.SnapshotDiff;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.namespace.Worklist.Node;
 import io.skerry.transfer.restore.ListingMerge;
 import java.io.IOException;
@@ -34,24 +33,31 @@ record DifferenceScan(RoundContext round) {
     void accept(Node directory, ListingMerge.Pair entries) throws IOException;
   }
 
-  void run(String snapshot) throws IOException {
+  /// Returns false if a diff has left out changes, so that the whole trees must be compared.
+  boolean run(String snapshot) throws IOException {
     start();
     if (round.common().isPresent()) {
       CommonSnapshot common = round.common().get();
-      round
-          .parallel()
-          .forEach(
-              List.<Database.Work>of(
-                  () -> readDiff(common.source(), round.source(), Optional.of(snapshot)),
-                  () -> readDiff(common.target(), round.target(), Optional.empty())),
-              2,
-              Database.Work::run);
+      List<Boolean> complete =
+          round
+              .parallel()
+              .map(
+                  List.of(true, false),
+                  2,
+                  atSource ->
+                      atSource
+                          ? readDiff(common.source(), round.source(), Optional.of(snapshot))
+                          : readDiff(common.target(), round.target(), Optional.empty()));
+      if (complete.contains(false)) {
+        return false;
+      }
     }
     round.work().forNodes(this::visit);
     // Everything appears absent in a snapshot that has been deleted.
     if (round.source().find(InodeTree.ROOT).isEmpty()) {
       throw new IOException("snapshot " + snapshot + " was deleted while it was being copied");
     }
+    return true;
   }
 
   /// Rebuilds the inode map by pairing equal paths. The two trees must be a common snapshot.
@@ -62,7 +68,7 @@ record DifferenceScan(RoundContext round) {
   }
 
   private void pair(Node directory, ListingMerge.Pair entries) throws IOException {
-    String path = TreePath.child(directory.path(), entries.name());
+    String path = Worklist.path(directory.path(), entries.name());
     if (!entries.source().map(FileStatus::type).equals(entries.live().map(FileStatus::type))) {
       InodeMap.markDivergent(round.work().database(), path);
       return;
@@ -84,12 +90,12 @@ record DifferenceScan(RoundContext round) {
     round.work().add(new Node(source, target, path, true), false);
   }
 
-  private void readDiff(InodeTree before, InodeTree after, Optional<String> snapshot)
+  private boolean readDiff(InodeTree before, InodeTree after, Optional<String> snapshot)
       throws IOException {
     String namespace = after.side().namespace();
     SnapshotDiff diff =
         after.files().snapshots().diff(namespace, round.common().orElseThrow().name(), snapshot);
-    while (diff.hasNext()) {
+    while (diff.hasNext() && !diff.isIncomplete()) {
       Map<Parent, List<String>> names = new HashMap<>();
       for (int i = 0; i < Worklist.PAGE_ROWS && diff.hasNext(); i++) {
         SnapshotDiff.Change change = diff.next();
@@ -103,9 +109,7 @@ record DifferenceScan(RoundContext round) {
               RoundContext.THREADS,
               it -> hint(it.getKey(), it.getValue(), snapshot.isPresent()));
     }
-    if (diff.isIncomplete()) {
-      throw new IOException("/" + namespace + ": the mirror may not list every directory");
-    }
+    return !diff.isIncomplete();
   }
 
   private static void collect(Map<Parent, List<String>> names, InodeTree tree, String absolute) {
@@ -248,7 +252,7 @@ record DifferenceScan(RoundContext round) {
       boolean outdated =
           !inPlace || new AttributeCopier(round).mayDiffer(wanted, found.orElseThrow());
       if (wanted.isDirectory() || (copy.isPresent() && outdated)) {
-        String path = TreePath.child(directory.path(), wanted.name());
+        String path = Worklist.path(directory.path(), wanted.name());
         long target = copy.map(InodeMap.Copy::target).orElse(0L);
         round.work().add(new Node(source, target, path, wanted.isDirectory()), outdated);
       }
@@ -287,7 +291,7 @@ record DifferenceScan(RoundContext round) {
     if (found.isDirectory()) {
       long source =
           round.copies().byTarget(found.inode()).map(InodeMap.Copy::source).orElse(-found.inode());
-      String path = TreePath.child(directory.path(), found.name());
+      String path = Worklist.path(directory.path(), found.name());
       round.work().add(new Node(source, found.inode(), path, true), false);
     }
   }

@@ -42,6 +42,9 @@ import java.util.function.Function;
 /// with theirs. If a directory has become something else, or admits more users than it did, its
 /// files go into a conflict copy of the directory.
 public final class DivergenceRescue {
+  /// Stands for the changes that a snapshot diff leaves out, in [Result#unapplied].
+  private static final String TOO_LONG = "(paths of more than 16,384 characters)";
+
   private static final int OWNER = 0700;
 
   private final TreeView old;
@@ -124,6 +127,9 @@ public final class DivergenceRescue {
       return;
     }
     TreeChanges changes = TreeChanges.read(old, common, Optional.of(last));
+    if (changes.isIncomplete()) {
+      notApplied(SnapshotDiff.Kind.MODIFIED, TOO_LONG, old.stat(""));
+    }
     if (base.isPresent()) {
       new DivergenceMerge(this, changes, oldBase.get(), base.get()).run(common);
       return;

@@ -26,6 +26,10 @@ record RoundContext(
   /// The number of concurrent requests, which hides the latency of a distant cluster.
   static final int THREADS = 64;
 
+  RoundContext withoutCommon() {
+    return new RoundContext(source, target, Optional.empty(), copies, work, parallel, tracker);
+  }
+
   /// Makes a change, and returns false if it failed for a reason that concerns only this path.
   boolean attempt(String path, long bytes, Database.Work change) throws IOException {
     try {

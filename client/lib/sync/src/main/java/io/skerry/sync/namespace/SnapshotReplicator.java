@@ -115,7 +115,9 @@ public final class SnapshotReplicator implements Closeable {
   private SyncReport run(String snapshot, Optional<String> common) throws IOException {
     try {
       RoundContext round = prepare(snapshot, common);
-      new DifferenceScan(round).run(snapshot);
+      while (!new DifferenceScan(round).run(snapshot)) {
+        round = round.withoutCommon();
+      }
       new TargetUpdate(round, bytesPerSecond).run();
       if (!round.tracker().hasProblems()) {
         round.copies().completeRound(snapshot);

@@ -16,9 +16,10 @@ import java.util.Set;
 /// What one side of a link has changed since a snapshot. Translates relative paths across its
 /// directory renames. Immutable.
 final class TreeChanges {
-  static final TreeChanges NONE = new TreeChanges(List.of());
+  static final TreeChanges NONE = new TreeChanges(List.of(), false);
 
   private final List<Change> changes;
+  private final boolean incomplete;
   private final Map<String, String> renamedTo = new HashMap<>();
   private final Map<String, String> renamedFrom = new HashMap<>();
   private final Map<String, String> renamedFiles = new HashMap<>();
@@ -28,7 +29,8 @@ final class TreeChanges {
   private final Set<String> changedTrees = new HashSet<>();
 
   /// @param changes with relative paths
-  private TreeChanges(List<Change> changes) {
+  private TreeChanges(List<Change> changes, boolean incomplete) {
+    this.incomplete = incomplete;
     this.changes = changes;
     for (Change change : changes) {
       boolean renamed = change.kind() == SnapshotDiff.Kind.RENAMED;
@@ -62,14 +64,16 @@ final class TreeChanges {
                     tree.relative(it.path()),
                     it.from().map(tree::relative),
                     it.dataChanged())));
-    if (diff.isIncomplete()) {
-      throw new IOException(tree.namespace() + ": not permitted to list all changes");
-    }
-    return new TreeChanges(changes);
+    return new TreeChanges(changes, diff.isIncomplete());
   }
 
   List<Change> list() {
     return changes;
+  }
+
+  /// Returns whether changes are missing because their paths are too long.
+  boolean isIncomplete() {
+    return incomplete;
   }
 
   boolean hasChangesWithin(String laterPath) {

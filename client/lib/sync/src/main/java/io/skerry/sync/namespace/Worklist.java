@@ -33,6 +33,16 @@ record Worklist(Database database) {
 
   static final int PAGE_ROWS = 2_048;
 
+  private static final int MAX_PATH_CHARS = 8_192;
+
+  /// Returns the path of an entry. The middle of a very long one is left out, because the paths of
+  /// a deep tree would need space in proportion to the square of its depth.
+  static String path(String directory, String name) {
+    return directory.length() > MAX_PATH_CHARS
+        ? directory.substring(0, directory.lastIndexOf('/', MAX_PATH_CHARS)) + "/.../" + name
+        : TreePath.child(directory, name);
+  }
+
   /// An inode of the source that the round examines.
   ///
   /// @param source for a directory that only the target has, the negated `target`
@@ -132,7 +142,7 @@ record Worklist(Database database) {
         "INSERT INTO missing VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
         parent.source(),
         entry.name(),
-        TreePath.child(parent.path(), entry.name()),
+        path(parent.path(), entry.name()),
         InodeTree.number(entry),
         entry.type().name(),
         entry.isRegular() ? entry.size() : 0,
@@ -145,7 +155,7 @@ record Worklist(Database database) {
         "INSERT INTO stray VALUES (?, ?, ?, ?, ?, ?, ?)",
         parent.target(),
         entry.name(),
-        TreePath.child(parent.path(), entry.name()),
+        path(parent.path(), entry.name()),
         entry.inode(),
         entry.type().name(),
         hasOneName(entry),
