@@ -194,6 +194,45 @@ class DivergenceRescueTest extends TwoNamespaces {
   }
 
   @Test
+  void sharesChangedAtTheNewPrimaryCoverTheMergedFiles() throws IOException {
+    for (String root : List.of(a, b)) {
+      for (String name : List.of("added", "removed", "closed")) {
+        mkdir(root + name, "alice", name.equals("closed") ? 0750 : 0700);
+        put(root + name + "/doc", "old", "alice", 0640);
+      }
+      files.shares().add(root + "removed", "user:bob", NamespaceRole.WRITER, _ -> {});
+    }
+    putBoth();
+    for (String name : List.of("added", "removed")) {
+      edit(a + name + "/doc", "from a");
+      files.createDirectory(a + name + "/dir", 0755);
+      Contents.write(files, a + name + "/dir/new", new byte[1]);
+    }
+    put(a + "added/private", "", "alice", 0600);
+    files.setMode(a + "closed", 0700);
+    put(a + "closed/secret", "secret", "alice", 0644);
+    files.shares().add(b + "added", "user:bob", NamespaceRole.WRITER, _ -> {});
+    files.shares().add(b + "closed", "user:bob", NamespaceRole.WRITER, _ -> {});
+    files.shares().remove(files.shares().list(b + "removed").getFirst(), _ -> {});
+
+    DivergenceRescue.Result result = merge();
+
+    assertEquals(Map.of(), result.copies());
+    assertEquals("alice 700", show(b + "closed"));
+    assertEquals("alice 600 ", show(b + "added/private"));
+    assertEquals("from a", tree("").get("added/doc"));
+    for (String name : List.of("/doc", "/dir", "/dir/new")) {
+      FileAcls added = files.attributes().acl(b + "added" + name);
+      int granted = name.equals("/dir") ? 7 : 6;
+      assertTrue(added.access().contains(new AclEntry(AclEntry.Tag.USER, "bob", granted)), name);
+      assertEquals(granted, added.status().mode() >> 3 & 7, name);
+      assertEquals(name.equals("/dir"), added.defaults().toString().contains("bob"), name);
+      FileAcls removed = files.attributes().acl(b + "removed" + name);
+      assertFalse((removed.access() + " " + removed.defaults()).contains("bob"), name);
+    }
+  }
+
+  @Test
   void editsFollowTheOtherSidesDirectoryRenames() throws IOException {
     putBoth("log/", "log/f", "log/g", "x/", "x/f", "secret/", "secret/sub/", "secret/sub/f");
     files.rename(a + "log", a + "log.1", false);
@@ -257,6 +296,7 @@ class DivergenceRescueTest extends TwoNamespaces {
       String copy = b + result.copies().get(name + "/f");
       assertEquals("alice 644 " + name, show(copy));
       assertEquals("alice 700", show(TreePath.parent(copy)));
+      assertEquals(TreePath.parent(copy), b + result.copies().getOrDefault(name, "missing"));
     }
     assertEquals(result, rescue(""));
   }

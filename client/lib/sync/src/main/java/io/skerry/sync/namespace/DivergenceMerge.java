@@ -31,6 +31,7 @@ import java.util.function.Predicate;
 final class DivergenceMerge {
   private static final int CONCURRENT_CHANGES = 32;
   private static final int MAX_ATTEMPTS = 10;
+  private static final int SET_ID = 06000;
 
   private final DivergenceRescue rescue;
   private final TreeView old;
@@ -79,7 +80,7 @@ final class DivergenceMerge {
   void run(String common) throws IOException {
     theirs = TreeChanges.read(primary, common, Optional.empty());
     renameDirectories(common);
-    rescue.followRenames(path -> mine.earlier(path).flatMap(theirs::later));
+    rescue.followRenames(mine, theirs);
     parallel.forEach(
         select(it -> it.kind() == Kind.MODIFIED && !it.dataChanged()), this::setAttributes);
     List<Change> removals = select(it -> removedPath(it).isPresent());
@@ -144,7 +145,7 @@ final class DivergenceMerge {
     if (from.isEmpty()) {
       return false;
     }
-    rescue.followRenames(path -> mine.earlier(path).flatMap(theirs::later));
+    rescue.followRenames(mine, theirs);
     String to = rescue.place(change.path());
     boolean beside = TreePath.parent(from.get()).equals(TreePath.parent(to));
     Entry entry = target.stat(from.get());
@@ -286,7 +287,9 @@ final class DivergenceMerge {
     Attributes wanted = old.attributes(file);
     Optional<FileStatus> before = ancestor(path);
     Attributes was =
-        before.isPresent() ? oldBase.tree().attributes(before.get()) : rescue.attributes(file);
+        before.isPresent()
+            ? oldBase.tree().attributes(before.get())
+            : rescue.attributes(path, file);
     boolean untouched = sameMetadata(entry.attributes(), was);
     if (sameMetadata(entry.attributes(), wanted)
         || (before.isPresent() ? sameMetadata(was, wanted) : untouched)) {
@@ -320,7 +323,9 @@ final class DivergenceMerge {
 
   /// Returns empty if the file had this name in the snapshot, so that the new primary removed it.
   private Optional<Attributes> creation(String path, FileStatus file) throws IOException {
-    return ancestor(path).isPresent() ? Optional.empty() : Optional.of(rescue.attributes(file));
+    return ancestor(path).isPresent()
+        ? Optional.empty()
+        : Optional.of(rescue.attributes(path, file));
   }
 
   /// Returns the attributes with which a file may replace what is in its place; empty in a
@@ -347,12 +352,13 @@ final class DivergenceMerge {
     if (sameMetadata(current, was) || sameMetadata(current, wanted)) {
       return Optional.of(wanted);
     }
-    var permissions = new PermissionChange(was, current);
+    if (current.differsInOwner(was) || (current.mode() & ~was.mode() & SET_ID) != 0) {
+      return Optional.empty();
+    }
     return Optional.of(
-            sameMetadata(wanted, was)
-                ? current.withMtime(wanted.mtime())
-                : permissions.restrict(wanted))
-        .filter(unused -> permissions.grantsNothing());
+        sameMetadata(wanted, was)
+            ? current.withMtime(wanted.mtime())
+            : new PermissionChange(was, current).restrict(rescue.attributes(path, file)));
   }
 
   /// A failover may have restored the file from the snapshot, under a new ID.

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.SnapshotDiff;
-import io.skerry.client.error.SkerryException;
 import io.skerry.proto.parallel.ForkGroup;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.OfflineException;
@@ -16,6 +15,7 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
+import io.skerry.sync.internal.plan.PermissionChange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
@@ -39,7 +39,8 @@ import java.util.function.Function;
 /// as do all if the sides have no common snapshot.
 ///
 /// A copy keeps its owner, permissions and extended attributes, and missing directories are created
-/// with theirs. If a directory has become something else, or admits more users than it did, its
+/// with theirs. They follow what the new primary has since granted or withdrawn in their directory.
+/// If a directory has become something else, or was replaced by one that admits more users, its
 /// files go into a conflict copy of the directory.
 public final class DivergenceRescue {
   /// Stands for the changes that a snapshot diff leaves out, in [Result#unapplied].
@@ -64,16 +65,25 @@ public final class DivergenceRescue {
   /// The values of `directories`. Guarded by this.
   private final Set<String> destinations = new HashSet<>();
 
+  /// Finds an old directory in the common snapshot. Guarded by this.
+  private Function<String, Optional<String>> origin = path -> Optional.empty();
+
   /// Finds an old directory at the new primary, if it is known to be there. Guarded by this.
   private Function<String, Optional<String>> counterpart = path -> Optional.empty();
+
+  /// How the new primary has changed the permissions of each old directory that it also had in the
+  /// common snapshot. Guarded by this.
+  private final Map<String, Optional<PermissionChange>> changedPermissions = new HashMap<>();
+
+  private volatile Optional<MergeAncestor> oldAncestor = Optional.empty();
 
   /// Whether the new root admits more users than the old one did.
   private volatile boolean widerRoot;
 
   /// What the former primary had changed.
   ///
-  /// @param copies the conflict copy of each saved path, including those of earlier attempts;
-  ///   sorted, and relative to the namespace
+  /// @param copies the conflict copy of each saved file or directory, including those of earlier
+  ///   attempts; sorted, and relative to the namespace
   /// @param unapplied the deletions, renames, attribute changes, special files and files that
   ///   cannot be decrypted, which were left out
   public record Result(Map<String, String> copies, List<SnapshotDiff.Change> unapplied) {}
@@ -121,7 +131,9 @@ public final class DivergenceRescue {
   private void saveChanges(
       String common, String last, Optional<MergeAncestor> oldBase, Optional<MergeAncestor> base)
       throws IOException {
-    widerRoot = admitsMore(primary.attributes(primary.stat("")), old.attributes(old.stat("")));
+    oldAncestor = base.isPresent() ? oldBase : Optional.empty();
+    Attributes root = primary.attributes(primary.stat(""));
+    widerRoot = admitsMore(root, old.attributes(old.stat(""))) && !isDecidedHere("", root);
     if (oldBase.isEmpty()) {
       saveTree("", old.stat(""));
       return;
@@ -219,7 +231,7 @@ public final class DivergenceRescue {
           Optional<FileStatus> found = primary.find(path);
           if (found.isPresent() && old.hasSameData(file, primary, found.get())) {
             if (old.attributes(file).differsInAccess(primary.attributes(found.get()))
-                && attributes(file).differsInAccess(primary.attributes(found.get()))) {
+                && attributes(path, file).differsInAccess(primary.attributes(found.get()))) {
               notApplied(SnapshotDiff.Kind.MODIFIED, path, file);
             }
           } else if (hasData(file.type())) {
@@ -237,7 +249,7 @@ public final class DivergenceRescue {
       String copy = conflictName(beside, path + file.versionId(), attempt);
       Optional<FileStatus> found = primary.find(copy);
       if (found.isEmpty()) {
-        writer.write(copy, Entry.ABSENT, file, attributes(file));
+        writer.write(copy, Entry.ABSENT, file, attributes(path, file));
       }
       if (found.isEmpty() || isCopy(found.get(), file)) {
         copies.put(path, copy);
@@ -272,17 +284,63 @@ public final class DivergenceRescue {
     return ConflictName.of(path, label, Digest.of((unique + "/" + attempt).getBytes(UTF_8)));
   }
 
-  /// The root cannot have a conflict copy, so what it protected becomes private to its owner.
-  Attributes attributes(FileStatus status) throws SkerryException {
+  /// Returns the attributes for an old entry that the new primary lacks. They follow the shares
+  /// that were added or removed there. The root cannot have a conflict copy, so what it protected
+  /// becomes private to its owner.
+  Attributes attributes(String path, FileStatus status) throws IOException {
     Attributes attributes = old.attributes(status);
-    return widerRoot && status.isRegular()
-        ? attributes.withMode(attributes.mode() & OWNER)
-        : attributes;
+    if (widerRoot && status.isRegular()) {
+      return attributes.withMode(attributes.mode() & OWNER);
+    }
+    for (String at = path; !at.isEmpty() && !status.isSymbolicLink(); ) {
+      at = TreePath.parent(at);
+      Optional<PermissionChange> change = permissionChange(at);
+      if (change.isPresent()) {
+        return change.get().inherit(attributes, status.isDirectory());
+      }
+    }
+    return attributes;
+  }
+
+  /// Returns empty unless both sides have kept an old directory since the common snapshot.
+  private synchronized Optional<PermissionChange> permissionChange(String path) throws IOException {
+    Optional<PermissionChange> change = changedPermissions.get(path);
+    if (change == null) {
+      Optional<Attributes> was = earlierAttributes(path);
+      Optional<String> place = counterpart.apply(path);
+      Entry found = was.isEmpty() || place.isEmpty() ? Entry.ABSENT : target.stat(place.get());
+      change =
+          was.filter(it -> found.isDirectory())
+              .map(it -> new PermissionChange(it, found.attributes()));
+      changedPermissions.put(path, change);
+    }
+    return change;
+  }
+
+  private synchronized Optional<Attributes> earlierAttributes(String path) throws IOException {
+    Optional<String> earlier = path.isEmpty() ? Optional.of(path) : origin.apply(path);
+    if (oldAncestor.isEmpty() || earlier.isEmpty()) {
+      return Optional.empty();
+    }
+    TreeView tree = oldAncestor.get().tree();
+    Optional<FileStatus> found = tree.find(earlier.get()).filter(FileStatus::isDirectory);
+    return found.isEmpty() ? Optional.empty() : Optional.of(tree.attributes(found.get()));
+  }
+
+  /// Returns whether the new primary's permissions of a directory also hold for what the former one
+  /// wrote in it: its owner is the same, and the former primary has taken no permission away.
+  private boolean isDecidedHere(String path, Attributes current) throws IOException {
+    Optional<Attributes> was = earlierAttributes(path);
+    return was.isPresent()
+        && !current.differsInOwner(was.get())
+        && new PermissionChange(old.attributes(old.stat(path)), was.get()).grantsNothing();
   }
 
   /// Forgets where the old directories belong, because some have been renamed.
-  synchronized void followRenames(Function<String, Optional<String>> renamed) {
-    counterpart = renamed;
+  synchronized void followRenames(TreeChanges mine, TreeChanges theirs) {
+    origin = mine::earlier;
+    counterpart = path -> mine.earlier(path).flatMap(theirs::later);
+    changedPermissions.clear();
     directories.keySet().removeIf(path -> !path.isEmpty());
     destinations.clear();
   }
@@ -313,10 +371,17 @@ public final class DivergenceRescue {
             .apply(path)
             .filter(it -> TreePath.parent(it).equals(TreePath.parent(place)))
             .orElse(place);
-    Attributes wanted = attributes(old.stat(path));
+    if (counterpart.apply(path).equals(Optional.of(original))) {
+      Optional<PermissionChange> change = permissionChange(path);
+      if (change.isPresent() && isDecidedHere(path, change.get().after())) {
+        return original;
+      }
+    }
+    Attributes wanted = attributes(path, old.stat(path));
     String candidate = original;
     for (int attempt = 0; !provide(candidate, wanted); attempt++) {
       candidate = conflictName(original, path, attempt);
+      copies.put(path, candidate);
     }
     return candidate;
   }

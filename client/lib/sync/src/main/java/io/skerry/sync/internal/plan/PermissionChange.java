@@ -44,6 +44,55 @@ public record PermissionChange(Attributes before, Attributes after) {
     return new Attributes(mode, own.mtime(), restricted.encode());
   }
 
+  /// Applies this change of a directory to an entry that was created in it without knowledge of the
+  /// change, as adding or removing a share would have. Only the named entries of the default ACL
+  /// matter. An entry that is private to its owner gains nothing.
+  public Attributes inherit(Attributes child, boolean directory) {
+    List<AclEntry> was = before.metadata().defaultAcl();
+    List<AclEntry> now = after.metadata().defaultAcl();
+    if (was.equals(now)) {
+      return child;
+    }
+    PosixMetadata own = child.metadata();
+    List<AclEntry> acl = restrictAcl(named(was), named(now), own.acl());
+    List<AclEntry> defaults = restrictAcl(named(was), named(now), own.defaultAcl());
+    int mode = child.mode();
+    int usable = directory || (mode & 0100) != 0 ? ALL : ALL - 1;
+    for (AclEntry entry : named(now)) {
+      if ((entry.permissions() & ~permissions(was, entry).orElse(0)) != 0 && (mode & 077) != 0) {
+        mode = grant(acl, mode, entry, usable);
+        if (directory) {
+          defaults = defaults.isEmpty() ? new ArrayList<>(now) : defaults;
+          put(defaults, entry);
+        }
+      }
+    }
+    var result = new PosixMetadata(own.owner(), own.group(), acl, defaults, own.xattrs());
+    return new Attributes(mode, child.mtime(), result.encode());
+  }
+
+  /// Adds an entry to an access ACL. Returns the mode, whose mask grows unless that would extend
+  /// the effect of another entry.
+  private static int grant(List<AclEntry> acl, int mode, AclEntry entry, int usable) {
+    int mask = mode >> 3 & ALL;
+    if (acl.isEmpty()) {
+      acl.add(new AclEntry(Tag.OWNING_GROUP, "", mask));
+    }
+    int missing = entry.permissions() & usable & ~mask;
+    boolean masked = acl.stream().anyMatch(it -> (it.permissions() & missing) != 0);
+    put(acl, new AclEntry(entry.tag(), entry.name(), entry.permissions() & usable));
+    return masked ? mode : mode | missing << 3;
+  }
+
+  private static void put(List<AclEntry> acl, AclEntry entry) {
+    acl.removeIf(it -> it.tag() == entry.tag() && it.name().equals(entry.name()));
+    acl.add(entry);
+  }
+
+  private static List<AclEntry> named(List<AclEntry> acl) {
+    return acl.stream().filter(it -> it.tag().isNamed()).toList();
+  }
+
   /// Returns whether the change gave no user or group other than the owner a permission.
   public boolean grantsNothing() {
     PosixMetadata was = before.metadata();
