@@ -244,13 +244,13 @@ class P5PartnerCredentialTest {
     Path link = mirror("ledger");
     TwoSites.runOnce(link);
     assertEquals(
-        List.of("a"),
+        List.of("run at a: skerry device revoke " + id(lostAtB)),
         admin(sites.b())
             .credentials()
             .revoke(CredentialKind.DEVICE, id(lostAtB))
-            .primarySites()
+            .mirrorWarnings()
             .stream()
-            .distinct()
+            .map(it -> it.substring(it.indexOf("run at")))
             .toList());
     TwoSites.runOnce(link);
     assertFails(ErrorCode.TOKEN_REFUSED, () -> login(lostAtB, sites.b()));

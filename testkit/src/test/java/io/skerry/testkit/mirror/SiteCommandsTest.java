@@ -2,6 +2,7 @@ package io.skerry.testkit.mirror;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.testkit.support.CliRun;
@@ -39,6 +40,17 @@ class SiteCommandsTest {
       }
     }
 
+    /// Runs a command, and then the one that its warning advises at the other site.
+    void followAdvice(String line, Administrator other, String site, String advice) {
+      expect(0, line, "warning: ", "run at %s: skerry %s".formatted(site, advice));
+      other.run(0, advice);
+    }
+
+    void expectNoWarning(String line) {
+      String output = run(0, line);
+      assertFalse(output.contains("run at"), line + ": " + output);
+    }
+
     void takeTokens(Administrator other, String operands) throws IOException {
       Files.write(
           cli.home().resolve("token"),
@@ -70,6 +82,7 @@ class SiteCommandsTest {
       a.expect(1, "put -f content /two/file", "frozen");
       a.expect(0, "mirror failback --all DIR", "conflict copies: 0", "2 of 2 link(s) done");
       assertEquals("isolated", a.run(0, "cat /one/file"));
+      createAccounts(a);
       b.expect(
           1, "mirror switchover --all DIR", "run at a: skerry mirror switchover --all --to-peer");
 
@@ -81,6 +94,7 @@ class SiteCommandsTest {
           "two: the link is paused");
       a.run(0, "mirror resume two");
       a.expect(0, "mirror switchover --all --to-peer DIR", "2 of 2 link(s) done");
+      changeAccountsAfterSwitchover(a, b);
       Administrator c = Administrator.of(sites.addEmptySite("c"), root);
       replace(sites, b, c);
       rebuildReplica(sites, b, c);
@@ -112,6 +126,8 @@ class SiteCommandsTest {
     b.run(0, "rm /two/occupied");
     b.run(0, "mirror create --all --pull --token-file token DIR");
     b.run(0, "mirror run --once DIR");
+    b.expectNoWarning("user invite local");
+    b.expectNoWarning("user delete local --yes");
     a.expect(0, "namespace create later", "not mirrored to b");
     a.expect(0, "mirror status", "no link to b protects", "/later");
     assertTrue(a.cli().run(List.of("--as", "admin", "health")).out().contains("/later, /"));
@@ -131,6 +147,58 @@ class SiteCommandsTest {
     b.expect(1, "mirror failover --all", "--yes");
     b.expect(0, "mirror failover --all --yes", "2 of 2 link(s) done");
     b.expect(0, "mirror failover --all", "two: /two is already the primary");
+  }
+
+  private static void createAccounts(Administrator a) {
+    for (String group : List.of("team", "old")) {
+      a.run(0, "group create " + group);
+    }
+    for (String user : List.of("leaver", "joiner", "gone")) {
+      a.expectNoWarning("user create " + user + " --groups old");
+      a.run(0, "namespace grant one user:" + user + " reader");
+    }
+    a.expectNoWarning("user groups leaver team");
+    a.expectNoWarning("user impersonate leaver 5000-5009");
+    a.run(0, "mirror run --once DIR");
+  }
+
+  /// Site a, the home of the accounts, is the replica. The advice works and survives role changes.
+  private static void changeAccountsAfterSwitchover(Administrator a, Administrator b) {
+    for (String line :
+        List.of(
+            "user groups leaver none", "user impersonate leaver 5000-5001", "user revoke gone")) {
+      a.followAdvice(line, b, "b", line);
+    }
+    b.followAdvice("user groups joiner old,team", a, "a", "user groups joiner old,team");
+    b.expect(0, "user impersonate gone 7000", "run at a: skerry user impersonate gone 7000-7000");
+    a.expect(0, "user delete gone --yes", "run at b: skerry user delete gone");
+    b.expectNoWarning("user delete gone --yes");
+    a.expect(
+        0,
+        "group delete old --remove-members --yes",
+        "b: skerry group delete --remove-members old");
+    b.expectNoWarning("group delete --remove-members old --yes");
+    for (String command :
+        List.of(
+            "user create new",
+            "user invite joiner",
+            "token create access joiner",
+            "s3 key create joiner")) {
+      a.expect(0, command, "run at b instead, with the same options: skerry " + command);
+    }
+    a.expect(0, "token create user joiner", "skerry user invite joiner");
+    a.expectNoWarning("token create access joiner --path /unlinked");
+    a.expectNoWarning("token create admin erin");
+    a.expectNoWarning("user revoke erin");
+    b.expectNoWarning("user invite joiner");
+    b.run(0, "mirror switchover --all --to-peer DIR");
+    a.run(0, "mirror switchover --all --to-peer DIR");
+    for (Administrator site : List.of(a, b)) {
+      site.expect(0, "user show leaver", " 5000-5001");
+      assertTrue(site.run(0, "group show team").strip().endsWith(" joiner"));
+      site.run(1, "user show gone");
+      site.run(1, "group show old");
+    }
   }
 
   private static void replace(TwoSites sites, Administrator b, Administrator c) throws IOException {

@@ -81,6 +81,7 @@ class P5ScopedCallsTest {
           "ClusterService/ListServers",
           "ClusterService/ListUsers",
           "ClusterService/WhoAmI",
+          "CredentialService/CheckAccountChange",
           "CredentialService/FindConsole",
           "CredentialService/ListCredentials",
           "LinkService/ListLinks",

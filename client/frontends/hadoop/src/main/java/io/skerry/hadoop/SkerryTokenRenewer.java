@@ -58,10 +58,9 @@ public final class SkerryTokenRenewer extends TokenRenewer {
     try (Skerry skerry = Skerry.connect(config)) {
       String id = ((TokenLogin) config.login().orElseThrow()).id();
       var revocation = skerry.cluster().credentials().revoke(CredentialKind.TOKEN, id);
-      if (!revocation.primarySites().isEmpty()) {
+      if (!revocation.mirrorWarnings().isEmpty()) {
         throw new IOException(
-            "token %s remains valid at the mirror's primary, site %s, until it is revoked there"
-                .formatted(id, revocation.primarySites().get(0)));
+            "token %s remains valid: %s".formatted(id, revocation.mirrorWarnings().get(0)));
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {

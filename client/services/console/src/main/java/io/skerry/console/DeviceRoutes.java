@@ -1,14 +1,17 @@
 package io.skerry.console;
 
 import io.skerry.client.ConsoleGateway;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.auth.DeviceCode;
 import io.skerry.client.error.SkerryException;
+import io.skerry.console.api.AccountOutcome;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,7 +43,7 @@ final class DeviceRoutes {
   }
 
   void register(Routes routes, ConsoleGateway.Visitor visitor) {
-    routes.action("/api/device/confirm", call -> confirm(call.json(Confirmation.class), visitor));
+    routes.post("/api/device/confirm", call -> confirm(call.json(Confirmation.class), visitor));
   }
 
   private Poll poll(Call call) {
@@ -51,7 +54,7 @@ final class DeviceRoutes {
         confirmation != null && confirmation.complete(new WaitingPoll(token)) ? token.join() : "");
   }
 
-  private void confirm(Confirmation request, ConsoleGateway.Visitor visitor)
+  private AccountOutcome confirm(Confirmation request, ConsoleGateway.Visitor visitor)
       throws SkerryException {
     String code = DeviceCode.normalize(request.code());
     var confirmation = new CompletableFuture<WaitingPoll>();
@@ -72,6 +75,14 @@ final class DeviceRoutes {
       Role role = request.privileged() ? user.role() : Role.USER;
       token.complete(
           visitor.personalClient().cluster().createJoinToken(role, user.name(), "", "", TOKEN_TTL));
+      return new AccountOutcome(
+          role == Role.USER
+              ? visitor
+                  .personalClient()
+                  .cluster()
+                  .credentials()
+                  .mirrorWarnings(AccountChange.Kind.INVITE_USER.of(""))
+              : List.of());
     } finally {
       token.complete("");
     }

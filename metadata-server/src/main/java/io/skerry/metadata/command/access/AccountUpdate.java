@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /// Applies a partner's changes to one local account. A link never widens what an account may do at
 /// its home, and never changes an administrator.
-final class AccountUpdate {
+public final class AccountUpdate {
   private final Overlay state;
   private final AccountIndex index;
   private final ImportAccounts command;
@@ -295,7 +295,8 @@ final class AccountUpdate {
     }
   }
 
-  private static boolean covers(List<IdRange> outer, List<IdRange> inner) {
+  /// Returns whether changing the ranges from `outer` to `inner` only narrows them.
+  public static boolean covers(List<IdRange> outer, List<IdRange> inner) {
     return inner.stream()
         .allMatch(
             it ->

@@ -27,6 +27,8 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.CheckAccountChangeReply;
+import io.skerry.proto.rpc.CheckAccountChangeRequest;
 import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
@@ -43,7 +45,6 @@ import io.skerry.proto.rpc.WorkloadInfo;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.WorkloadClaims;
@@ -97,6 +98,7 @@ public final class CredentialHandlers implements BindableService {
         .unary(CredentialServiceGrpc.getRevokeCredentialMethod(), this::revoke)
         .unary(CredentialServiceGrpc.getPrepareBucketsMethod(), _ -> prepareBuckets())
         .unary(CredentialServiceGrpc.getFindConsoleMethod(), _ -> findConsole())
+        .unary(CredentialServiceGrpc.getCheckAccountChangeMethod(), this::checkChange)
         .build();
   }
 
@@ -355,25 +357,41 @@ public final class CredentialHandlers implements BindableService {
         .filter(it -> it.expiresAtMillis() > now)
         .forEach(it -> reply.addInvitations(it.role().label() + '/' + it.name()));
     dependents.devices().forEach(it -> reply.addInvitedDevices(info(it)));
-    return reply.addAllPrimarySites(primarySites(target)).build();
+    return reply.addAllMirrorWarnings(mirrorWarnings().ofRevocation(target)).build();
   }
 
-  /// A revocation flows with the data, so one at a replica does not reach the primary.
-  private List<String> primarySites(Credential target) {
-    String cluster = servers.cluster();
-    return resolver.snapshot().namespaces().stream()
-        .filter(it -> target.role().isUser() && resolver.isInScope(it.name()))
-        .filter(it -> target.terms().scope().covers(it.name()) && target.origin().covers(it.id()))
-        .flatMap(
-            it ->
-                resolver.groups().group(it.group()).stream()
-                    .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream()))
-        .filter(link -> !link.role().isWritable())
-        .map(link -> link.config().peer())
-        .filter(peer -> !peer.clusterId().equals(cluster))
-        .map(MirrorConfig.Peer::siteName)
-        .distinct()
-        .toList();
+  /// Leaves it to the change itself to refuse a caller who may not make it.
+  private CheckAccountChangeReply checkChange(CheckAccountChangeRequest request) {
+    var _ = resolver.root();
+    Caller caller = caller();
+    String own = RequestResolver.identity().name();
+    String name = request.getName().isEmpty() ? own : request.getName();
+    var reply = CheckAccountChangeReply.newBuilder();
+    boolean personal =
+        switch (request.getKind()) {
+          case INVITE_USER, CREATE_TOKEN, CREATE_S3_KEY ->
+              name.equals(own) && request.getGroupsCount() == 0;
+          default -> false;
+        };
+    if (personal || caller.isAdministrator()) {
+      reply.addAllWarnings(mirrorWarnings().of(request, name));
+    }
+    return reply.build();
+  }
+
+  private MirrorWarnings mirrorWarnings() {
+    RootGroupSnapshot rows = resolver.snapshot();
+    List<MirrorWarnings.Link> links =
+        rows.namespaces().stream()
+            .filter(it -> resolver.isInScope(it.name()))
+            .flatMap(
+                it ->
+                    resolver.groups().group(it.group()).stream()
+                        .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream())
+                        .map(link -> new MirrorWarnings.Link(it, link.config())))
+            .filter(it -> !it.config().peer().clusterId().equals(rows.clusterId()))
+            .toList();
+    return new MirrorWarnings(rows, links);
   }
 
   /// A token, a key or a limited device sees only itself and what was created from it. A credential

@@ -4,6 +4,7 @@ import io.skerry.cli.admin.credential.CredentialOptions;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewS3Key;
 import java.io.IOException;
@@ -68,6 +69,7 @@ public final class S3KeyCreate extends Subcommand {
     }
     return options.run(
         context(),
+        AccountChange.Kind.CREATE_S3_KEY.of(user),
         (cluster, note, scope) -> print(cluster.credentials().createS3Key(user, note, ttl, scope)));
   }
 

@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -103,6 +104,11 @@ public final class Terminal {
     err.print(
         "skerry: " + ControlCharacters.replace(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
     err.flush();
+  }
+
+  /// Prints `skerry: warning: text` to standard error for each text.
+  public void warn(List<String> texts) {
+    texts.forEach(it -> error("warning: " + it));
   }
 
   /// Prints an informational line to standard error.

@@ -7,17 +7,16 @@ import java.util.List;
 /// @param revoked the named credential, followed by the tokens and keys that were created from it
 /// @param invitations the holders of the unused join tokens that were cancelled, as `ROLE/NAME`
 /// @param invitedDevices the devices that joined by its invitation, which remain valid
-/// @param primarySites the sites that this cluster is a mirror replica of. If they know the
-///   credential, it works there until it is revoked there too, or this cluster becomes the primary.
+/// @param mirrorWarnings as from [Credentials#mirrorWarnings]: where the credential keeps working
 public record CredentialRevocation(
     List<CredentialStatus> revoked,
     List<String> invitations,
     List<CredentialStatus> invitedDevices,
-    List<String> primarySites) {
+    List<String> mirrorWarnings) {
   public CredentialRevocation {
     revoked = List.copyOf(revoked);
     invitations = List.copyOf(invitations);
     invitedDevices = List.copyOf(invitedDevices);
-    primarySites = List.copyOf(primarySites);
+    mirrorWarnings = List.copyOf(mirrorWarnings);
   }
 }

@@ -62,6 +62,11 @@ public interface Credentials {
   ///   if an administrator names the device that makes the call
   CredentialRevocation revoke(CredentialKind kind, String id) throws SkerryException;
 
+  /// Returns a sentence for each site at which a change would not take effect, or which would undo
+  /// it, with the command to run there. Call it before the change, and show the result after it.
+  /// Empty if the caller may not make the change.
+  List<String> mirrorWarnings(AccountChange change) throws SkerryException;
+
   /// Returns what [#revoke] would revoke, and changes nothing.
   CredentialRevocation previewRevocation(CredentialKind kind, String id) throws SkerryException;
 }

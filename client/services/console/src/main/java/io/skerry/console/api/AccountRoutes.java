@@ -1,6 +1,7 @@
 package io.skerry.console.api;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.AccountChange.Kind;
 import io.skerry.client.admin.CredentialRevocation;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
@@ -29,9 +30,14 @@ public final class AccountRoutes {
   /// @param path the only accessible directory, or `/`
   record Terms(String note, int days, String path, boolean readOnly) {}
 
-  record Key(String accessKeyId, String secret, Optional<String> endpoint, String profile) {}
+  record Key(
+      String accessKeyId,
+      String secret,
+      Optional<String> endpoint,
+      String profile,
+      List<String> mirrorWarnings) {}
 
-  record Token(String token, CredentialStatus status) {}
+  record Token(String token, CredentialStatus status, List<String> mirrorWarnings) {}
 
   private final Skerry skerry;
 
@@ -75,7 +81,11 @@ public final class AccountRoutes {
     NewS3Key key =
         credentials().createS3Key("", terms.note(), Duration.ofDays(terms.days()), scope(terms));
     return new Key(
-        key.accessKeyId(), key.secretAccessKey(), key.endpoint(), key.awsProfile("skerry"));
+        key.accessKeyId(),
+        key.secretAccessKey(),
+        key.endpoint(),
+        key.awsProfile("skerry"),
+        warnings(Kind.CREATE_S3_KEY, key.status()));
   }
 
   private Token createToken(Terms terms) throws IOException {
@@ -86,7 +96,11 @@ public final class AccountRoutes {
         skerry
             .cluster()
             .createAccessToken("", terms.note(), Duration.ofDays(terms.days()), scope(terms));
-    return new Token(token.text(), token.status());
+    return new Token(token.text(), token.status(), warnings(Kind.CREATE_TOKEN, token.status()));
+  }
+
+  private List<String> warnings(Kind kind, CredentialStatus created) throws IOException {
+    return credentials().mirrorWarnings(kind.of("").withScope(created.scope()));
   }
 
   private TokenScope scope(Terms terms) throws IOException {

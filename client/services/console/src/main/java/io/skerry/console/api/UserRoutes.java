@@ -1,6 +1,7 @@
 package io.skerry.console.api;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.AccountChange.Kind;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Invitation;
 import io.skerry.client.admin.UserAccount;
@@ -39,7 +40,8 @@ public final class UserRoutes {
       Instant expires,
       boolean newUser,
       List<Invitation.NewGroup> newGroups,
-      boolean loopbackOnly) {}
+      boolean loopbackOnly,
+      List<String> mirrorWarnings) {}
 
   record GroupDeletion(String name, boolean removeMembers) {}
 
@@ -52,21 +54,35 @@ public final class UserRoutes {
   /// Adds the endpoints.
   public void register(Routes routes) {
     routes.get("/api/accounts", _ -> new Accounts(cluster.users(), cluster.groups()));
-    routes.action("/api/users/create", call -> createUser(call.json(NewUser.class)));
-    routes.action("/api/users/groups", call -> setGroups(call.json(Membership.class)));
+    routes.post("/api/users/create", call -> createUser(call.json(NewUser.class)));
+    routes.post("/api/users/groups", call -> setGroups(call.json(Membership.class)));
     routes.post("/api/users/invite", call -> invite(call.json(Invitee.class)));
-    routes.action("/api/users/revoke", call -> cluster.revokeUser(call.json(Named.class).name()));
-    routes.action("/api/users/delete", call -> cluster.deleteUser(call.json(Named.class).name()));
+    routes.post("/api/users/revoke", call -> revokeUser(call.json(Named.class).name()));
+    routes.post("/api/users/delete", call -> deleteUser(call.json(Named.class).name()));
     routes.action("/api/groups/create", call -> createGroup(call.json(NewGroup.class)));
-    routes.action("/api/groups/delete", call -> deleteGroup(call.json(GroupDeletion.class)));
+    routes.post("/api/groups/delete", call -> deleteGroup(call.json(GroupDeletion.class)));
   }
 
-  private void createUser(NewUser user) throws IOException {
-    cluster.createUser(user.name(), posixId(user.uid()), user.groups());
+  private AccountOutcome createUser(NewUser user) throws IOException {
+    return AccountOutcome.of(
+        cluster,
+        Kind.CREATE_USER.of(user.name()).withGroups(user.groups()),
+        () -> cluster.createUser(user.name(), posixId(user.uid()), user.groups()));
   }
 
-  private void setGroups(Membership request) throws IOException {
-    cluster.setUserGroups(request.name(), request.groups());
+  private AccountOutcome setGroups(Membership request) throws IOException {
+    return AccountOutcome.of(
+        cluster,
+        Kind.SET_GROUPS.of(request.name()).withGroups(request.groups()),
+        () -> cluster.setUserGroups(request.name(), request.groups()));
+  }
+
+  private AccountOutcome revokeUser(String name) throws IOException {
+    return AccountOutcome.of(cluster, Kind.REVOKE_USER.of(name), () -> cluster.revokeUser(name));
+  }
+
+  private AccountOutcome deleteUser(String name) throws IOException {
+    return AccountOutcome.of(cluster, Kind.DELETE_USER.of(name), () -> cluster.deleteUser(name));
   }
 
   private Invited invite(Invitee request) throws IOException {
@@ -74,6 +90,12 @@ public final class UserRoutes {
       throw ApiException.badRequest("The role must be user, operator or admin");
     }
     boolean brief = request.role() != Role.USER || request.name().equals(cluster.whoAmI().name());
+    List<String> warnings =
+        request.role() == Role.USER
+            ? cluster
+                .credentials()
+                .mirrorWarnings(Kind.INVITE_USER.of(request.name()).withGroups(request.groups()))
+            : List.of();
     Invitation it =
         cluster.invite(
             request.role(), request.name(), request.groups(), brief ? SHORT_TTL : INVITATION_TTL);
@@ -83,15 +105,19 @@ public final class UserRoutes {
         it.expires(),
         it.newUser(),
         it.newGroups(),
-        Invitation.isLoopbackOnly(it.token()));
+        Invitation.isLoopbackOnly(it.token()),
+        warnings);
   }
 
   private void createGroup(NewGroup group) throws IOException {
     cluster.createGroup(group.name(), posixId(group.gid()));
   }
 
-  private void deleteGroup(GroupDeletion request) throws IOException {
-    cluster.deleteGroup(request.name(), request.removeMembers());
+  private AccountOutcome deleteGroup(GroupDeletion request) throws IOException {
+    return AccountOutcome.of(
+        cluster,
+        Kind.DELETE_GROUP.of(request.name()),
+        () -> cluster.deleteGroup(request.name(), request.removeMembers()));
   }
 
   private static int posixId(long id) {

@@ -36,7 +36,7 @@ final class LinkRoutes {
     routes.get(
         "/api/links/check", call -> new Check(shares.linkRefusal(ClusterPath.of(call).text())));
     routes.post("/api/links/create", call -> create(call.json(Creation.class)));
-    routes.action(
+    routes.post(
         "/api/links/revoke",
         call -> credentials.revoke(CredentialKind.LINK, call.json(Revocation.class).id()));
   }

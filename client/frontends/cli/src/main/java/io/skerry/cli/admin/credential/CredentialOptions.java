@@ -3,10 +3,12 @@ package io.skerry.cli.admin.credential;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -32,6 +34,18 @@ public final class CredentialOptions {
   /// Returns whether any of the options was given.
   public boolean isPresent() {
     return readOnly || path.isPresent() || !note.isEmpty();
+  }
+
+  /// Like [#run(CommandContext, Action)], and then warns if the credential will not work at the
+  /// primary of a mirror.
+  public int run(CommandContext context, AccountChange change, Action action) throws IOException {
+    return run(
+        context,
+        (cluster, text, scope) -> {
+          List<String> warnings = cluster.credentials().mirrorWarnings(change.withScope(scope));
+          action.run(cluster, text, scope);
+          context.terminal().warn(warnings);
+        });
   }
 
   /// Connects, resolves the path and runs the action.

@@ -33,13 +33,7 @@ public abstract class CredentialRevoke extends AdminCommand {
   protected final void run(ClusterAdmin cluster) throws IOException {
     confirm(cluster, id);
     CredentialRevocation result = revoke(cluster.credentials());
-    for (String site : result.primarySites()) {
-      terminal()
-          .error(
-              "warning: this cluster is a replica of site "
-                  + site
-                  + ", which does not learn of the revocation; repeat it there");
-    }
+    terminal().warn(result.mirrorWarnings());
     if (json) {
       terminal().json(result);
       return;

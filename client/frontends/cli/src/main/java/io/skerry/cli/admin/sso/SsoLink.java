@@ -2,10 +2,12 @@ package io.skerry.cli.admin.sso;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ProviderAccount;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,10 +55,15 @@ public final class SsoLink extends AdminCommand {
               + " console within one lease (see skerry user list)");
       return;
     }
-    cluster
-        .signOn()
-        .link(name, subject)
-        .ifPresent(it -> printLine("revoked " + it + ", which had this subject; its files remain"));
+    Optional<String> revoked = cluster.signOn().link(name, subject);
+    if (revoked.isPresent()) {
+      printLine("revoked " + revoked.get() + ", which had this subject; its files remain");
+      terminal()
+          .warn(
+              cluster
+                  .credentials()
+                  .mirrorWarnings(AccountChange.Kind.REVOKE_USER.of(revoked.get())));
+    }
     printLine(name + " can sign in through the provider");
     cluster
         .findUser(name)

@@ -1,8 +1,10 @@
 package io.skerry.cli.admin.sso;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -20,7 +22,10 @@ public final class SsoUnlink extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    List<String> warnings =
+        cluster.credentials().mirrorWarnings(AccountChange.Kind.UNLINK_USER.of(name));
     cluster.signOn().unlink(name);
+    terminal().warn(warnings);
     printLine(
         name
             + " is now a local account, which the provider cannot disable; signing in through the"

@@ -5,6 +5,7 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.json.Json;
@@ -101,10 +102,12 @@ public final class TokenCreate extends Subcommand {
     }
     Duration ttl = ttl(JOIN_TTL, MAX_JOIN_TTL);
     if (!requested.isServer()) {
-      return options.run(
-          context(),
+      CredentialOptions.Action create =
           (cluster, note, scope) ->
-              print(cluster.createDeviceToken(requested, name, note, ttl, scope)));
+              print(cluster.createDeviceToken(requested, name, note, ttl, scope));
+      return requested == Role.USER
+          ? options.run(context(), AccountChange.Kind.INVITE_USER.of(name), create)
+          : options.run(context(), create);
     }
     if (options.isPresent()) {
       throw CommandException.usage("--note, --path and --read-only do not apply to servers");
@@ -139,6 +142,7 @@ public final class TokenCreate extends Subcommand {
   private int createAccessToken(Duration ttl) throws IOException {
     return options.run(
         context(),
+        AccountChange.Kind.CREATE_TOKEN.of(name),
         (cluster, note, scope) -> {
           NewAccessToken created = cluster.createAccessToken(name, note, ttl, scope);
           AccessResult result = new AccessResult(created.text(), created.status());

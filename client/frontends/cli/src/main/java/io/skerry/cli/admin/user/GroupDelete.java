@@ -3,10 +3,12 @@ package io.skerry.cli.admin.user;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.DeleteConfirmation;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.json.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +42,10 @@ public final class GroupDelete extends AdminCommand {
         terminal(),
         name,
         "group " + name + " with all grants" + UserList.formatDeletionAtHome(group.homeSite()));
+    List<String> warnings =
+        cluster.credentials().mirrorWarnings(AccountChange.Kind.DELETE_GROUP.of(name));
     cluster.deleteGroup(name, removeMembers);
+    terminal().warn(warnings);
     printLine(
         json
             ? Json.text(group)

@@ -1,6 +1,7 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
@@ -41,8 +42,13 @@ public final class UserCreate extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    List<String> warnings =
+        cluster
+            .credentials()
+            .mirrorWarnings(AccountChange.Kind.CREATE_USER.of(name).withGroups(groups));
     UserAccount user = cluster.createUser(name, uid, groups);
     String message = "created user " + user.name() + ", uid " + Integer.toUnsignedLong(user.uid());
     printLine(json ? Json.text(user) : message);
+    terminal().warn(warnings);
   }
 }

@@ -3,10 +3,12 @@ package io.skerry.cli.admin.user;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.DeleteConfirmation;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,12 +43,14 @@ public final class UserDelete extends AdminCommand {
             + name
             + " with all credentials and grants"
             + UserList.formatDeletionAtHome(user.homeSite()));
+    List<String> warnings =
+        cluster.credentials().mirrorWarnings(AccountChange.Kind.DELETE_USER.of(name));
     cluster.deleteUser(name);
     printLine(
         json
             ? Json.text(user)
             : "deleted user " + name + "; files keep uid " + Integer.toUnsignedLong(user.uid()));
-    UserRevoke.warnAtReplica(cluster, user, "delete", terminal());
+    terminal().warn(warnings);
     user.provider()
         .map(
             it ->

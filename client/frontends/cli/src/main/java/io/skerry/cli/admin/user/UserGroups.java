@@ -1,6 +1,7 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
@@ -39,11 +40,16 @@ public final class UserGroups extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     List<String> requested = groups.equals("none") ? List.of() : List.of(groups.split(",", -1));
+    List<String> warnings =
+        cluster
+            .credentials()
+            .mirrorWarnings(AccountChange.Kind.SET_GROUPS.of(name).withGroups(requested));
     UserAccount user = cluster.setUserGroups(name, requested);
     String groupNames =
         user.groups().isEmpty() ? "no supplementary groups" : String.join(", ", user.groups());
     String message = user.name() + " is in " + groupNames;
     printLine(json ? Json.text(user) : message);
+    terminal().warn(warnings);
     user.provider()
         .filter(it -> !requested.containsAll(it.mappedGroups()))
         .map(it -> "the identity provider's mapping grants " + String.join(", ", it.mappedGroups()))

@@ -2,6 +2,7 @@ package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.UserAccount;
@@ -51,10 +52,16 @@ public final class UserImpersonate extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    UserAccount user = cluster.setImpersonation(name, ranges(cluster));
+    List<IdRange> ranges = ranges(cluster);
+    List<String> warnings =
+        cluster
+            .credentials()
+            .mirrorWarnings(AccountChange.Kind.SET_IMPERSONATION.of(name).withRanges(ranges));
+    UserAccount user = cluster.setImpersonation(name, ranges);
     String message =
         user.name() + " may impersonate: " + UserList.formatImpersonation(user, "none");
     printLine(json ? Json.text(user) : message);
+    terminal().warn(warnings);
   }
 
   private List<IdRange> ranges(ClusterAdmin cluster) throws IOException {

@@ -4,6 +4,7 @@ import io.skerry.cli.admin.credential.CredentialOptions;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.Invitation;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,7 +70,9 @@ public final class UserInvite extends Subcommand {
           "--ttl must be between 1m and " + Quantity.formatDuration(MAX_TTL));
     }
     return options.run(
-        context(), (cluster, note, scope) -> print(cluster.invite(name, groups, note, ttl, scope)));
+        context(),
+        AccountChange.Kind.INVITE_USER.of(name).withGroups(groups),
+        (cluster, note, scope) -> print(cluster.invite(name, groups, note, ttl, scope)));
   }
 
   private void print(Invitation invitation) throws IOException {

@@ -1,11 +1,12 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,6 +33,8 @@ public final class UserRevoke extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
+    List<String> warnings =
+        cluster.credentials().mirrorWarnings(AccountChange.Kind.REVOKE_USER.of(name));
     UserAccount user = cluster.revokeUser(name);
     String message =
         "revoked all credentials issued to "
@@ -39,29 +42,16 @@ public final class UserRevoke extends AdminCommand {
             + " up to "
             + UserList.formatRevokedAt(user);
     printLine(json ? Json.text(user) : message);
+    terminal().warn(warnings);
     user.homeSite()
+        .filter(_ -> warnings.isEmpty())
         .map(
             it ->
                 "%s is from site %s; while that site is a primary, revoke the user there too"
                     .formatted(name, it))
         .ifPresent(terminal()::note);
-    warnAtReplica(cluster, user, "revoke", terminal());
     if (user.provider().isPresent()) {
       terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
     }
-  }
-
-  /// After a switchover, this cluster's own users work at the other site.
-  static void warnAtReplica(ClusterAdmin cluster, UserAccount user, String verb, Terminal terminal)
-      throws IOException {
-    cluster.mirrors().list().stream()
-        .filter(link -> user.homeSite().isEmpty() && !link.role().isWritable())
-        .map(link -> link.peer().siteName())
-        .distinct()
-        .map(
-            it ->
-                "warning: this cluster is a replica of site %s; %s the user there too"
-                    .formatted(it, verb))
-        .forEach(terminal::error);
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.cli.admin.workload;
 import io.skerry.cli.admin.credential.CredentialOptions;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.WorkloadTrust;
 import io.skerry.proto.types.WorkloadClaims;
 import java.io.IOException;
@@ -76,6 +77,7 @@ final class WorkloadBind extends Subcommand {
         new WorkloadTrust(new WorkloadClaims(issuer, audience, subject), read(jwks), read(caFile));
     return options.run(
         context(),
+        AccountChange.Kind.BIND_WORKLOAD.of(user),
         (cluster, note, scope) ->
             WorkloadSettings.print(
                 terminal(), cluster.credentials().bindWorkload(user, note, scope, trust), json));

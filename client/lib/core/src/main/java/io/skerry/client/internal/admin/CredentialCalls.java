@@ -1,5 +1,6 @@
 package io.skerry.client.internal.admin;
 
+import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.CredentialRevocation;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
@@ -9,6 +10,7 @@ import io.skerry.client.admin.WorkloadStatus;
 import io.skerry.client.admin.WorkloadTrust;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.CheckAccountChangeRequest;
 import io.skerry.proto.rpc.CreateCredentialReply;
 import io.skerry.proto.rpc.CreateCredentialRequest;
 import io.skerry.proto.rpc.CredentialInfo;
@@ -153,6 +155,23 @@ final class CredentialCalls implements Credentials {
             revocationRequest(kind, id).setDryRun(true).build()));
   }
 
+  @Override
+  public List<String> mirrorWarnings(AccountChange change) throws SkerryException {
+    var request =
+        CheckAccountChangeRequest.newBuilder()
+            .setKind(CheckAccountChangeRequest.Kind.valueOf(change.kind().name()))
+            .setName(change.name())
+            .addAllGroups(change.groups())
+            .setNamespace(change.namespace());
+    change
+        .ranges()
+        .forEach(it -> request.addRangesBuilder().setFirst(it.first()).setLast(it.last()));
+    return List.copyOf(
+        calls
+            .queryCluster(CredentialServiceGrpc.getCheckAccountChangeMethod(), request.build())
+            .getWarningsList());
+  }
+
   private static RevokeCredentialRequest.Builder revocationRequest(CredentialKind kind, String id) {
     return RevokeCredentialRequest.newBuilder()
         .setKind(WireEnum.CREDENTIAL_KIND.encode(kind))
@@ -164,7 +183,7 @@ final class CredentialCalls implements Credentials {
         statuses(reply.getRevokedList()),
         reply.getInvitationsList(),
         statuses(reply.getInvitedDevicesList()),
-        reply.getPrimarySitesList());
+        reply.getMirrorWarningsList());
   }
 
   private static List<CredentialStatus> statuses(List<CredentialInfo> infos) {

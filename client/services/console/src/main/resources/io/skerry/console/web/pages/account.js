@@ -6,7 +6,7 @@ import { href } from '../lib/router.js';
 import { Button, Card, CommandLine, Notice, PageHeader } from '../ui/components.js';
 import { Dialog, Field, FormDialog, openDialog, toastError } from '../ui/dialogs.js';
 import { Credentials } from './account/credentials.js';
-import { Invitation } from './account/invitation.js';
+import { Invitation, MirrorWarnings } from './account/invitation.js';
 
 const SHOWN_ONCE = html`<${Notice} tone="warn">Copy the secret now. It is not shown again.<//>`;
 
@@ -14,9 +14,10 @@ const S3_KEY = {
   title: 'New S3 key',
   path: '/api/credentials/s3-key',
   lifetimes: [[0, 'Never'], [30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year']],
-  result: ({ endpoint, profile }) => html`
+  result: ({ endpoint, profile, mirrorWarnings }) => html`
     <${Dialog} title="Your S3 key">
       ${SHOWN_ONCE}
+      <${MirrorWarnings} of=${mirrorWarnings} />
       <p>Add this profile to <code>~/.aws/config</code>. Other S3 clients take the same values.</p>
       <${CommandLine} text=${profile} label="Copy profile" />
       <p>Then try it:</p>
@@ -32,9 +33,10 @@ const TOKEN = {
   title: 'New token',
   path: '/api/credentials/token',
   lifetimes: [[1, 'In a day'], [7, 'In 7 days'], [30, 'In 30 days']],
-  result: ({ token, status }) => html`
+  result: ({ token, status, mirrorWarnings }) => html`
     <${Dialog} title="Your access token">
       ${SHOWN_ONCE}
+      <${MirrorWarnings} of=${mirrorWarnings} />
       <p>With this variable, <code>skerry</code> needs no other setup until ${dateTime(status.expires)}.</p>
       <${CommandLine} text="export SKERRY_TOKEN=${token}" />
     <//>`,

@@ -3,7 +3,7 @@ import { post, session, site } from '../lib/api.js';
 import { html } from '../lib/html.js';
 import { ROLE_TITLES } from '../lib/roles.js';
 import { Button, Card, CommandLine, Notice, PageHeader } from '../ui/components.js';
-import { Field } from '../ui/dialogs.js';
+import { Field, toastMirrorWarnings } from '../ui/dialogs.js';
 
 /** Confirms the code of `skerry login`. The code is never part of the URL, so that a link alone connects nothing. */
 export function ConnectPage() {
@@ -14,7 +14,8 @@ export function ConnectPage() {
     const { code, privileged } = event.target.elements;
     setState({ busy: true });
     const request = { code: code.value, privileged: privileged?.checked ?? false };
-    setState(await post('/api/device/confirm', request).then(() => ({ done: true }), (error) => ({ error })));
+    const confirmed = post('/api/device/confirm', request).then((it) => toastMirrorWarnings(it.mirrorWarnings));
+    setState(await confirmed.then(() => ({ done: true }), (error) => ({ error })));
   }
   return html`
     <${PageHeader} title="Connect a device" description="A connected device can synchronize and mount your files." />

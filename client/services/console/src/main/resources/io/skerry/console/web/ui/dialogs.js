@@ -17,8 +17,11 @@ function add(store, content) {
 /** Shows a short message. One with the tone 'danger' stays until it is dismissed. */
 export function toast(message, tone = 'ok') {
   const { remove } = add(toasts, { message, tone });
-  if (tone !== 'danger') setTimeout(remove, TOAST_MILLIS);
+  if (tone !== 'danger' && tone !== 'warn') setTimeout(remove, TOAST_MILLIS);
 }
+
+/** Announces the sites at which a change to an account must be repeated. */
+export const toastMirrorWarnings = (mirrorWarnings = []) => mirrorWarnings.forEach((it) => toast(it, 'warn'));
 
 export const toastError = (error) => toast(`${errorTitle(error)}: ${error.message}`, 'danger');
 

@@ -3,8 +3,11 @@ import { html } from '../../lib/html.js';
 import { CommandLine, Notice } from '../../ui/components.js';
 import { Dialog } from '../../ui/dialogs.js';
 
+/** Shows the sites at which a new credential does not work. */
+export const MirrorWarnings = ({ of = [] }) => of.map((it) => html`<${Notice} tone="warn">${it}<//>`);
+
 /** Shows the response of `/api/users/invite`. */
-export const Invitation = ({ title, token, link, expires, newGroups, loopbackOnly }) => html`
+export const Invitation = ({ title, token, link, expires, newGroups, loopbackOnly, mirrorWarnings }) => html`
   <${Dialog} title=${title}>
     <p>
       The invitation works once, for anybody who has it, until ${dateTime(expires)}. Keep it private. It is not shown
@@ -14,6 +17,7 @@ export const Invitation = ({ title, token, link, expires, newGroups, loopbackOnl
     <h3>${link ? 'Or to' : 'To'} connect a computer</h3>
     <${CommandLine} text="skerry join ${token}" />
     ${newGroups.map((it) => html`<${Notice} tone="warn">Created the group ${it.name}${it.suggestion}<//>`)}
+    <${MirrorWarnings} of=${mirrorWarnings} />
     ${loopbackOnly && html`
       <${Notice} tone="warn" title="Other machines cannot join">
         The server listens only on loopback. See <code>--host</code> in <code>skerry server standalone --help</code>.

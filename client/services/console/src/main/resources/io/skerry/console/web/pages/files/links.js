@@ -4,7 +4,7 @@ import { capitalize } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
 import { Async, Button, CopyButton, errorTitle, Notice, Time } from '../../ui/components.js';
-import { Field } from '../../ui/dialogs.js';
+import { Field, toastMirrorWarnings } from '../../ui/dialogs.js';
 import { Icon } from '../../ui/icons.js';
 import { Name } from './names.js';
 
@@ -61,7 +61,8 @@ export function LinkSection({ entry: { path, type }, onChange }) {
     if (busy) return;
     setState({ editing, busy: true });
     try {
-      const { id, url } = await post(`/api/links/${action}`, body);
+      const { id, url, mirrorWarnings } = await post(`/api/links/${action}`, body);
+      toastMirrorWarnings(mirrorWarnings);
       if (url) setUrls({ ...urls, [id]: url });
       setState({});
     } catch (failure) {

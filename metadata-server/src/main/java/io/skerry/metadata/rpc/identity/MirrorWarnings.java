@@ -1,0 +1,281 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.skerry.metadata.command.access.AccountExport;
+import io.skerry.metadata.command.access.AccountUpdate;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.LinkedAccount;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.proto.rpc.CheckAccountChangeRequest;
+import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.MirrorConfig.Peer;
+import io.skerry.proto.types.PosixId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds the sites at which a change to an account does not take effect, or does not last (ADR
+/// 0053). Accounts and credentials flow only with the data, so a change at a replica does not reach
+/// the primary, and an account's home undoes what widens it elsewhere ([AccountUpdate]).
+final class MirrorWarnings {
+  /// This cluster's side of a link to another cluster.
+  record Link(Namespace namespace, MirrorConfig config) {}
+
+  private final RootGroupSnapshot rows;
+  private final List<Link> links;
+
+  MirrorWarnings(RootGroupSnapshot rows, List<Link> links) {
+    this.rows = rows;
+    this.links = links;
+  }
+
+  /// Returns the warnings for a change that has not been made yet.
+  List<String> of(CheckAccountChangeRequest change, String name) {
+    return switch (change.getKind()) {
+      case CREATE_USER -> creation(change, name, "user create");
+      case INVITE_USER -> invitation(change, name);
+      case CREATE_TOKEN -> creation(change, name, "token create access");
+      case CREATE_S3_KEY -> creation(change, name, "s3 key create");
+      case BIND_WORKLOAD -> creation(change, name, "workload bind");
+      case SET_GROUPS -> membership(name, change.getGroupsList(), mappedGroups(name));
+      case UNLINK_USER -> membership(name, manualGroups(name), List.of());
+      case SET_IMPERSONATION ->
+          impersonation(name, change.getRangesList().stream().map(RequestMapper::range).toList());
+      case REVOKE_USER -> removal(user(name), "user revoke");
+      case DELETE_USER -> removal(user(name), "user delete");
+      case DELETE_GROUP -> removal(group(name), "group delete --remove-members");
+      case KIND_UNSPECIFIED, UNRECOGNIZED -> List.of();
+    };
+  }
+
+  /// Returns the warnings for revoking a credential.
+  List<String> ofRevocation(Credential target) {
+    String command =
+        switch (target.kind()) {
+          case DEVICE, SESSION -> "device";
+          case TOKEN -> "token";
+          case S3_KEY -> "s3 key";
+          case LINK -> "share";
+          case WORKLOAD -> "workload";
+        };
+    return primaries(
+            it ->
+                target.role().isUser()
+                    && target.terms().scope().covers(it.namespace().name())
+                    && target.origin().covers(it.namespace().id()))
+        .map(peer -> notCarried(peer) + "skerry " + command + " revoke " + target.id())
+        .toList();
+  }
+
+  private List<String> invitation(CheckAccountChangeRequest change, String name) {
+    List<String> warnings = creation(change, name, "user invite");
+    return warnings.isEmpty() ? membership(name, change.getGroupsList(), groups(name)) : warnings;
+  }
+
+  private List<String> creation(CheckAccountChangeRequest change, String name, String command) {
+    List<Integer> gids =
+        Stream.concat(groups(name).stream(), change.getGroupsList().stream())
+            .flatMap(it -> rows.userGroup(it).stream())
+            .map(UserGroup::gid)
+            .toList();
+    Optional<User> known = rows.user(name);
+    User user = known.orElseGet(() -> new User(name, PosixId.MAX, PosixId.MAX, gids));
+    String namespace = change.getNamespace();
+    return primaries(
+            it ->
+                (namespace.isEmpty() || namespace.equals(it.namespace().name()))
+                    && (AccountExport.hasAccess(rows.caller(user.withGroups(gids)), it.namespace())
+                        || (known.isEmpty() && isFormerPrimary(it.config()))))
+        .map(
+            peer ->
+                ("this cluster is a replica of site %s, which does not learn of new users and"
+                        + " credentials; for access there, run at %s instead, with the same"
+                        + " options: skerry %s %s%s")
+                    .formatted(
+                        peer.siteName(),
+                        peer.siteName(),
+                        command,
+                        user(name).map(it -> it.origin().name()).orElse(name),
+                        user(name).map(it -> ambiguity(peer, it)).orElse("")))
+        .toList();
+  }
+
+  /// Only a primary sends its own users to the partner.
+  private boolean isFormerPrimary(MirrorConfig link) {
+    return rows.users().stream()
+        .flatMap(it -> rows.linkedAccount(false, it.uid()).stream())
+        .anyMatch(
+            it ->
+                !it.hasHome(link.peer().clusterId())
+                    && it.hasHome(rows.clusterId())
+                    && isShared(it, link.peer()));
+  }
+
+  /// @param kept the groups that the user remains in, besides the requested ones
+  private List<String> membership(String name, List<String> requested, List<String> kept) {
+    Set<String> before = new TreeSet<>(groups(name));
+    Set<String> after = new TreeSet<>(requested);
+    after.addAll(kept);
+    List<String> added = after.stream().filter(it -> !before.contains(it)).toList();
+    return repetition(
+        user(name),
+        peer -> !namesAt(peer, before).equals(namesAt(peer, after)),
+        peer ->
+            added.stream()
+                .flatMap(it -> group(it).stream())
+                .anyMatch(it -> it.hasHome(peer.clusterId())),
+        (peer, user) ->
+            "user groups "
+                + user
+                + " "
+                + list(namesAt(peer, after))
+                + (rows.importedProviderAccount(name).isPresent()
+                        && user(name).filter(it -> it.hasHome(peer.clusterId())).isPresent()
+                    ? " (omit the groups that the identity provider grants)"
+                    : ""));
+  }
+
+  /// Links do not carry the ranges of merged accounts.
+  private List<String> impersonation(String name, List<IdRange> after) {
+    List<IdRange> before = rows.user(name).map(User::impersonatedUids).orElse(List.of());
+    return repetition(
+        user(name).filter(it -> it.keys().size() == 1),
+        _ -> !before.equals(after),
+        _ -> !AccountUpdate.covers(before, after),
+        (_, user) ->
+            "user impersonate "
+                + user
+                + " "
+                + list(after.stream().map(MirrorWarnings::format).toList()));
+  }
+
+  private List<String> removal(Optional<LinkedAccount> account, String command) {
+    return repetition(account, _ -> true, _ -> false, (_, name) -> command + " " + name);
+  }
+
+  /// Names the partners at which a change to an existing account must be repeated.
+  ///
+  /// @param concerns whether the change makes a difference at a partner
+  /// @param widens whether a partner would undo it, if it is the account's home
+  /// @param command formats the command for a partner and the account's name there
+  private List<String> repetition(
+      Optional<LinkedAccount> changed,
+      Predicate<Peer> concerns,
+      Predicate<Peer> widens,
+      BiFunction<Peer, String, String> command) {
+    if (changed.isEmpty()) {
+      return List.of();
+    }
+    LinkedAccount account = changed.get();
+    List<String> warnings = new ArrayList<>();
+    for (Peer peer :
+        peers(_ -> true).filter(it -> isShared(account, it)).filter(concerns).toList()) {
+      String advice =
+          "skerry " + command.apply(peer, account.origin().name()) + ambiguity(peer, account);
+      if (account.hasHome(peer.clusterId()) && widens.test(peer)) {
+        warnings.add(
+            ("site %s is the account's home, and undoes this change unless it is made there too;"
+                    + " run at %s: %s")
+                .formatted(peer.siteName(), peer.siteName(), advice));
+      } else if (!sendsTo(peer)) {
+        warnings.add(notCarried(peer) + advice);
+      }
+    }
+    return warnings;
+  }
+
+  private static String notCarried(Peer peer) {
+    return ("this cluster is a replica of site %s, where the change has no effect until the roles"
+            + " change; run at %s: ")
+        .formatted(peer.siteName(), peer.siteName());
+  }
+
+  /// Any link to a partner carries all accounts that were ever exchanged with it.
+  private boolean sendsTo(Peer peer) {
+    return peers(it -> it.config().role().isWritable())
+        .anyMatch(it -> it.clusterId().equals(peer.clusterId()));
+  }
+
+  private Stream<Peer> primaries(Predicate<Link> filter) {
+    return peers(it -> !it.config().role().isWritable() && filter.test(it));
+  }
+
+  /// Returns each partner once, however many namespaces it shares.
+  private Stream<Peer> peers(Predicate<Link> filter) {
+    return links.stream()
+        .filter(filter)
+        .map(it -> it.config().peer())
+        .map(it -> new Peer(it.clusterId(), "", it.site()))
+        .distinct();
+  }
+
+  private static boolean isShared(LinkedAccount account, Peer peer) {
+    return account.partners().contains(peer.clusterId());
+  }
+
+  /// This cluster does not know whether a partner had to rename an account, and the advised command
+  /// must not hit another one.
+  private static String ambiguity(Peer peer, LinkedAccount account) {
+    return account.hasHome(peer.clusterId()) || !isShared(account, peer)
+        ? ""
+        : " (if %s has its own %s, see the name in: skerry %s list)"
+            .formatted(
+                peer.siteName(), account.origin().name(), account.isGroup() ? "group" : "user");
+  }
+
+  /// Returns the names at a partner of those groups that it knows.
+  private List<String> namesAt(Peer peer, Collection<String> groups) {
+    return groups.stream()
+        .flatMap(it -> group(it).stream())
+        .filter(it -> isShared(it, peer))
+        .map(it -> it.origin().name())
+        .toList();
+  }
+
+  private static String format(IdRange range) {
+    return Integer.toUnsignedString(range.first()) + "-" + Integer.toUnsignedString(range.last());
+  }
+
+  private static String list(List<String> items) {
+    return items.isEmpty() ? "none" : String.join(",", items);
+  }
+
+  private Optional<LinkedAccount> user(String name) {
+    return rows.user(name)
+        .flatMap(it -> rows.linkedAccount(false, it.uid()))
+        .filter(it -> !it.partners().isEmpty());
+  }
+
+  private Optional<LinkedAccount> group(String name) {
+    return rows.userGroup(name).flatMap(it -> rows.linkedAccount(true, it.gid()));
+  }
+
+  private List<String> groups(String user) {
+    return rows.user(user).stream()
+        .flatMap(it -> it.groups().stream())
+        .map(rows::groupName)
+        .toList();
+  }
+
+  private List<String> manualGroups(String user) {
+    return rows.providerAccount(user)
+        .filter(_ -> rows.importedProviderAccount(user).isEmpty())
+        .map(it -> it.manualGroups().stream().map(rows::groupName).toList())
+        .orElseGet(() -> groups(user));
+  }
+
+  private List<String> mappedGroups(String user) {
+    List<String> manual = manualGroups(user);
+    return groups(user).stream().filter(it -> !manual.contains(it)).toList();
+  }
+}
