@@ -76,7 +76,12 @@ public final class DirectoryMap {
   ///   service then exports again
   public static DirectoryMap forImport(StateReader view, Mirror link, String snapshot)
       throws RejectedException {
-    String current = link.snapshots().recoveryPoint().map(MirrorRecoveryPoint::snapshot).orElse("");
+    // The caller's row may be older than the view, which then lacks the snapshot that it names.
+    String current =
+        view.get(link.key())
+            .flatMap(it -> it.snapshots().recoveryPoint())
+            .map(MirrorRecoveryPoint::snapshot)
+            .orElse("");
     if (link.role() != MirrorConfig.Role.PEER && !current.equals(snapshot)) {
       throw new RejectedException(
           ErrorCode.VERSION_CONFLICT, "The recovery point has advanced since the export");

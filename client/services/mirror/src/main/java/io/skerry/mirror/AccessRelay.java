@@ -91,6 +91,12 @@ final class AccessRelay {
     exchange(Set.of());
   }
 
+  /// Exchanges everything, because a role change makes the result permanent.
+  synchronized void exchangeAll() throws IOException {
+    applied.clear();
+    exchange();
+  }
+
   /// @param merge see [MirroredAccess#apply]
   synchronized void exchange(Set<String> merge) throws IOException {
     List<SkerryException> failures = new ArrayList<>();

@@ -255,7 +255,7 @@ final class LinkSession implements Closeable {
   /// Runs a round after which the replica lacks nothing, not even the shares of new directories.
   private void copyWithAccess(Side source) throws IOException {
     rounds.copy(source);
-    access.exchange();
+    access.exchangeAll();
   }
 
   /// Makes each cluster a witness of the other, which can prove a rollback there (ADR 0055).

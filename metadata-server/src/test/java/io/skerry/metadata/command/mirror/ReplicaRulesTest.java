@@ -6,6 +6,7 @@ import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
@@ -31,6 +32,7 @@ import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.query.DirectoryMap;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.inode.SystemAttribute;
@@ -41,6 +43,7 @@ import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.quota.QuotaTrees;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
@@ -175,6 +178,26 @@ class ReplicaRulesTest {
         .map(it -> it.name().value())
         .filter(it -> !it.startsWith(Mirror.SNAPSHOT_PREFIX))
         .toList();
+  }
+
+  /// Resolving nothing instead would remove all shares.
+  @Test
+  void pathsOfARecoveryPointThatWasJustReplacedAreRefused() throws RejectedException {
+    start(Role.REPLICA);
+    mkdir("/shared");
+    endRound();
+    Mirror earlier = link();
+    assertTrue(
+        DirectoryMap.forImport(fixture.store(), earlier, "mirror-1")
+            .directory("shared")
+            .isPresent());
+
+    var next = new MirrorRecoveryPoint("mirror-2", Instant.EPOCH.plusSeconds(1));
+    fixture.runOk(new RetainMirrorSnapshots(0, SERVICE, Optional.of(next), List.of()));
+
+    assertThrows(
+        RejectedException.class,
+        () -> DirectoryMap.forImport(fixture.store(), earlier, "mirror-1"));
   }
 
   @Test
