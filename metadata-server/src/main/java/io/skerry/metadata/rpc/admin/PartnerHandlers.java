@@ -96,6 +96,7 @@ public final class PartnerHandlers implements BindableService {
     for (GroupReplica replica : resolver.groups().data()) {
       locations.addAll(calls.read(replica, NamespaceLocations::of));
     }
+    refreshDigest(); // so that the response announces what was just read
     locations.removeIf(it -> !resolver.isInScope(it.namespace()));
     locations.sort(Comparator.comparing(NamespaceLocation::namespace));
     return PartnerMessages.message(new SiteLocations(site(), locations)).toBuilder()
@@ -109,7 +110,7 @@ public final class PartnerHandlers implements BindableService {
   }
 
   /// Computes the digest of the locations from this server's replicas. It is 0 if there are none.
-  public void refreshDigest() {
+  public synchronized void refreshDigest() {
     List<NamespaceLocation> locations = new ArrayList<>();
     for (GroupReplica replica : resolver.groups().data()) {
       locations.addAll(replica.readApplied(NamespaceLocations::of));

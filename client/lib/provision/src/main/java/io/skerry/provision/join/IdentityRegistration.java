@@ -41,11 +41,12 @@ final class IdentityRegistration {
     return registered;
   }
 
-  /// Any request teaches the device the mirror partners, which it needs before a disaster.
+  /// Teaches the device the mirror partners, which it needs before a disaster. Other requests would
+  /// miss a link that has just been created.
   private static void learnPartners(Path dir, List<String> servers) {
     try (Skerry client =
         Skerry.connect(ClientConfig.ofIdentity(dir, servers).withCallTimeout(LEARN_TIMEOUT))) {
-      var _ = client.cluster().whoAmI();
+      var _ = client.cluster().partners().locateNamespaces();
     } catch (SkerryException e) {
       // The first command reports that, or learns them.
     }
