@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// the largest holder of the largest user is evicted in favor of smaller users. Thread-safe.
 ///
 /// An evicted holder counts against its user until it has released everything, but causes no
-/// further evictions.
+/// further evictions until that user holds one and a half times the capacity. Each of the user's
+/// holders could otherwise grow in turn while releases are slow.
 public final class FairShareLimit {
   private final String name;
   private final long capacity;
@@ -133,6 +134,10 @@ public final class FairShareLimit {
     while (used() - usedByEvicted > capacity) {
       victims.add(markVictim());
     }
+    if (amount > 0 && !share.evicted && user.used > capacity + capacity / 2) {
+      markEvicted(user, share);
+      victims.add(holder);
+    }
     return victims;
   }
 
@@ -142,10 +147,14 @@ public final class FairShareLimit {
         Collections.max(
             user.shares.entrySet(),
             Comparator.comparingLong(it -> it.getValue().evicted ? 0 : it.getValue().used));
-    victim.getValue().evicted = true;
-    user.usedByEvicted += victim.getValue().used;
-    usedByEvicted += victim.getValue().used;
+    markEvicted(user, victim.getValue());
     return victim.getKey();
+  }
+
+  private void markEvicted(User user, Share share) {
+    share.evicted = true;
+    user.usedByEvicted += share.used;
+    usedByEvicted += share.used;
   }
 
   private void evict(Holder victim) {

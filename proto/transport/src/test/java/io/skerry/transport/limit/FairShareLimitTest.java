@@ -57,6 +57,23 @@ final class FairShareLimitTest {
   }
 
   @Test
+  void slowReleasesDoNotLetEachHolderOfAUserFillTheLimit() {
+    var first = new Connection("a");
+    var second = new Connection("a");
+    var other = new Connection("b");
+    limit.add(first, 13);
+    limit.add(second, 5);
+    assertTrue(first.evicted);
+    assertFalse(second.evicted);
+
+    limit.add(second, 1);
+    limit.add(other, 1);
+
+    assertTrue(second.evicted);
+    assertFalse(other.evicted);
+  }
+
+  @Test
   void growthEvictsOnlyTheLargestHolderOfTheLargestUser() {
     var small = new Connection("a");
     var large = new Connection("a");
