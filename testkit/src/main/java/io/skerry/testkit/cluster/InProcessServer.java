@@ -7,17 +7,22 @@ import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
+import io.skerry.proto.health.RefusalCode;
 import io.skerry.provision.ServerRole;
 import io.skerry.storage.server.StorageServer;
 import io.skerry.worker.WorkerServer;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One run of a production server inside the test JVM. It logs to the test's output.
 final class InProcessServer {
+  private static final Duration PORT_TIMEOUT = Duration.ofSeconds(5);
+
   private static final Logger LOG = LoggerFactory.getLogger(InProcessServer.class);
 
   private final Path config;
@@ -35,26 +40,40 @@ final class InProcessServer {
 
   /// Opens the server's ports and data. Does not wait until the cluster has admitted it.
   synchronized void start(ServerRole role) {
-    try {
-      if (role == ServerRole.METADATA) {
-        NodeTuning.prepareProcess();
-        var server =
-            MetadataServer.start(MetadataConfig.read(config), InstantSource.system(), this::fail);
-        stop = server::close;
-        abort = server::abort;
-      } else if (role == ServerRole.STORAGE) {
-        var server = StorageServer.start(StorageConfig.read(config));
-        stop = server::close;
-        abort = server::abort;
-        inBackground(server::awaitReady);
-      } else {
-        var server = WorkerServer.start(WorkerConfig.read(config), Clock.systemUTC());
-        stop = server::close;
-        abort = server::close;
-        inBackground(server::awaitReady);
+    long deadline = System.nanoTime() + PORT_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        open(role);
+        return;
+      } catch (ConfigException | StartRefusedException e) {
+        // A closed port can stay bound briefly, as while another test spawns a process.
+        if (!(e instanceof StartRefusedException refusal)
+            || refusal.code() != RefusalCode.PORT_UNAVAILABLE
+            || System.nanoTime() - deadline > 0) {
+          throw new IllegalStateException(config + ": " + e.getMessage(), e);
+        }
+        LockSupport.parkNanos(PORT_TIMEOUT.toNanos() / 100);
       }
-    } catch (ConfigException | StartRefusedException e) {
-      throw new IllegalStateException(config + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void open(ServerRole role) throws ConfigException, StartRefusedException {
+    if (role == ServerRole.METADATA) {
+      NodeTuning.prepareProcess();
+      var server =
+          MetadataServer.start(MetadataConfig.read(config), InstantSource.system(), this::fail);
+      stop = server::close;
+      abort = server::abort;
+    } else if (role == ServerRole.STORAGE) {
+      var server = StorageServer.start(StorageConfig.read(config));
+      stop = server::close;
+      abort = server::abort;
+      inBackground(server::awaitReady);
+    } else {
+      var server = WorkerServer.start(WorkerConfig.read(config), Clock.systemUTC());
+      stop = server::close;
+      abort = server::close;
+      inBackground(server::awaitReady);
     }
   }
 
