@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// the largest holder of the largest user is evicted in favor of smaller users. Thread-safe.
 ///
 /// An evicted holder counts against its user until it has released everything, but causes no
-/// further evictions until that user holds one and a half times the capacity. Each of the user's
-/// holders could otherwise grow in turn while releases are slow.
+/// further evictions until that user exceeds the capacity by an eighth. Each of the user's holders
+/// could otherwise grow in turn while releases are slow.
 public final class FairShareLimit {
   private final String name;
   private final long capacity;
@@ -134,7 +134,7 @@ public final class FairShareLimit {
     while (used() - usedByEvicted > capacity) {
       victims.add(markVictim());
     }
-    if (amount > 0 && !share.evicted && user.used > capacity + capacity / 2) {
+    if (amount > 0 && !share.evicted && user.used > capacity + capacity / 8) {
       markEvicted(user, share);
       victims.add(holder);
     }

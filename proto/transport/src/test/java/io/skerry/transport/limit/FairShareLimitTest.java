@@ -61,7 +61,7 @@ final class FairShareLimitTest {
     var first = new Connection("a");
     var second = new Connection("a");
     var other = new Connection("b");
-    limit.add(first, 13);
+    limit.add(first, 8);
     limit.add(second, 5);
     assertTrue(first.evicted);
     assertFalse(second.evicted);
