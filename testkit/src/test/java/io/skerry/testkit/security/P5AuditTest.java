@@ -9,11 +9,13 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,17 @@ class P5AuditTest {
     assertAuditedOnce(cluster, "admin", "DeleteGroup alice", "NOT_PERMITTED");
   }
 
+  private static void assertBatchedOpensAudited(
+      LocalCluster cluster, FileSystem owner, FileSystem other) throws IOException {
+    owner.createAll(
+        List.of(
+            NewEntry.file("/demo/public", ByteBuffer.allocate(0), EntryAttributes.ofMode(0644))));
+    other.openAll(List.of("/demo/public", "/demo/c/private")).forEach(OpenOutcome::close);
+    long inode = owner.stat("/demo/public").inode();
+    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/public ", "done, inode " + inode);
+    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/c/private ", "denied: ");
+  }
+
   @Test
   void requestsAreAuditedWithPathsAndResults() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("audit", "all");
@@ -84,6 +97,7 @@ class P5AuditTest {
           List.of(NewEntry.directory("/demo/e", mode), NewEntry.directory("/demo/e/f", mode)));
       assertAuditedOnce(cluster, "ApplyBatch file=/demo/e ", "mode=0500", "done, inode ");
       assertAuditedOnce(cluster, "ApplyBatch file=/demo/e/f ", "denied: ");
+      assertBatchedOpensAudited(cluster, files, bob.files());
       files.snapshots().create("demo", "s");
       assertAuditedOnce(cluster, "alice", "CreateSnapshot namespace=demo name=s", "done");
       assertFalse(auditLines(cluster).toString().contains("hidden"));

@@ -87,6 +87,7 @@ class P5GatewayRoleTest {
       ClusterService/ListServers
       NamespaceService/List
       NamespaceService/OpenFile
+      NamespaceService/OpenFiles
       NamespaceService/Stat
       SessionService/EndSession
       SessionService/LeaseChunks

@@ -92,7 +92,10 @@ class P5ScopedCallsTest {
   /// error for each entry.
   private static final Set<String> PARTIAL_CALLS =
       Set.of(
-          "FeedService/Watch", "NamespaceService/ApplyBatch", "NamespaceService/DiscardStagedFile");
+          "FeedService/Watch",
+          "NamespaceService/ApplyBatch",
+          "NamespaceService/OpenFiles",
+          "NamespaceService/DiscardStagedFile");
 
   private final Random random = new Random(SEED);
   private final List<FileRef> inside = new ArrayList<>();

@@ -58,7 +58,7 @@ class ConditionalOperationsTest {
           NewEntry entry = NewEntry.file(path, ByteBuffer.allocate(3), MODE).replacing();
           switch (files.createAll(List.of(entry)).getFirst()) {
             case CreateOutcome.Failed failed -> throw failed.failure();
-            case CreateOutcome.Created(FileStatus status) ->
+            case CreateOutcome.Created(FileStatus status, _) ->
                 assertEquals(files.stat(status.path()), status);
           }
         });

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.AclEntry;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -95,6 +97,22 @@ class CreateAllTest {
       assertArrayEquals(content, Contents.read(files, DIR + "/large"));
       assertArrayEquals(Arrays.copyOfRange(content, 7, 9_007), Contents.read(files, DIR + "/part"));
       assertEquals(0600, files.stat(DIR + "/part").mode());
+    }
+  }
+
+  @Test
+  void outcomesDescribeTheStoredData(LocalCluster cluster) throws Exception {
+    try (Skerry alice = cluster.connect("alice")) {
+      List<NewEntry> batch =
+          Stream.of(0, 100, 600_000, 9 << 20)
+              .map(size -> file(DIR + "-runs-" + size, Contents.of(size, size)))
+              .toList();
+      for (CreateOutcome outcome : alice.files().createAll(batch)) {
+        var created = (CreateOutcome.Created) outcome;
+        try (FileReader reader = alice.files().open(created.status().path())) {
+          assertEquals(reader.runs(), created.runs());
+        }
+      }
     }
   }
 

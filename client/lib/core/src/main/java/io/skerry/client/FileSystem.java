@@ -183,6 +183,13 @@ public interface FileSystem {
   /// @throws SkerryException IS_A_DIRECTORY if the path is a directory
   FileReader open(String path) throws SkerryException;
 
+  /// Like [#open] for each path, with up to 256 files per request and without the metadata cache.
+  /// Each file fails alone. A reader keeps the data of an inline file in memory, so the caller
+  /// should pass a few hundred paths at a time.
+  ///
+  /// @return one outcome per path, in input order; the caller must close them all
+  List<OpenOutcome> openAll(List<String> paths);
+
   /// Like [#open], but acquires the open-file lease immediately, so the file stays readable even if
   /// it is unlinked right away. [#open] registers the lease only after a few seconds.
   default FileReader openWithLease(String path) throws SkerryException {

@@ -20,6 +20,8 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
+import io.skerry.proto.rpc.OpenFilesReply;
+import io.skerry.proto.rpc.OpenResult;
 import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.ShareServiceGrpc;
@@ -224,11 +226,19 @@ public final class Audit implements ServerInterceptor {
     public void sendMessage(B reply) {
       if (reply instanceof ApplyBatchReply batch) {
         batchResults = batch.getResultsList();
+      } else if (reply instanceof OpenFilesReply batch) {
+        batchResults = batch.getResultsList().stream().map(AuditedCall::batchResult).toList();
       } else if (!subjects.isEmpty() && reply instanceof Message message) {
         successResult =
             AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
       }
       super.sendMessage(reply);
+    }
+
+    private static BatchResult batchResult(OpenResult opened) {
+      return opened.hasError()
+          ? BatchResult.newBuilder().setError(opened.getError()).build()
+          : BatchResult.newBuilder().setAttributes(opened.getFile().getAttributes()).build();
     }
 
     @Override

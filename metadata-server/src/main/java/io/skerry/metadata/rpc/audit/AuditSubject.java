@@ -8,6 +8,7 @@ import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.EntryAttributesInfo;
 import io.skerry.proto.rpc.ExtendedAttributeInfo;
 import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.OpenFilesRequest;
 import io.skerry.proto.rpc.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,9 +59,15 @@ final class AuditSubject {
 
   /// Returns one subject for each entry of a batch, or the only subject of another request.
   static List<String> all(Message request) {
-    return request instanceof ApplyBatchRequest batch && batch.getEntriesCount() > 0
-        ? batch.getEntriesList().stream().limit(MAX_VALUES).map(AuditSubject::of).toList()
-        : List.of(of(request));
+    List<? extends Message> entries =
+        switch (request) {
+          case ApplyBatchRequest batch -> batch.getEntriesList();
+          case OpenFilesRequest batch -> batch.getFilesList();
+          default -> List.of();
+        };
+    return entries.isEmpty()
+        ? List.of(of(request))
+        : entries.stream().limit(MAX_VALUES).map(AuditSubject::of).toList();
   }
 
   /// Returns text such as `source=/demo/a target=/demo/#17/b`, where `#17` is an inode ID.

@@ -95,6 +95,9 @@ public final class NamespaceHandlers implements BindableService {
         .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)
         .async(NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), this::setDirectoryQuota)
         .unary(NamespaceServiceGrpc.getOpenFileMethod(), readCalls::openFile)
+        .unary(
+            NamespaceServiceGrpc.getOpenFilesMethod(),
+            new BatchOpen(readCalls::openFile, System::nanoTime)::open)
         .unary(NamespaceServiceGrpc.getStatFileSystemMethod(), this::statFileSystem)
         .async(NamespaceServiceGrpc.getCreateDirectoryMethod(), this::createDirectory)
         .async(NamespaceServiceGrpc.getCreateSymbolicLinkMethod(), this::createSymbolicLink)

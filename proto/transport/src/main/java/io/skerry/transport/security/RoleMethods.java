@@ -36,7 +36,8 @@ final class RoleMethods {
               methods("Cluster", "RenewCertificate RevokeMirrorIdentity EndMirrorPairing"),
               methods("Session", "OpenSession RenewSession EndSession Delegate RenewWriteGrants"),
               methods("Session", "LeaseFiles LeaseChunks CloseForWrite ReleaseAllocations"),
-              methods("Namespace", "Stat List OpenFile StatFileSystem SummarizeTree FindQuota"),
+              methods("Namespace", "Stat List OpenFile OpenFiles"),
+              methods("Namespace", "StatFileSystem SummarizeTree FindQuota"),
               methods("Namespace", "CreateFile OpenForWrite AllocateChunks CommitFile Truncate"),
               methods("Namespace", "StageFile ExtendStagedFile PublishStagedFile"),
               methods("Namespace", "ReplaceWithStagedFile DiscardStagedFile ApplyBatch"),
@@ -78,7 +79,7 @@ final class RoleMethods {
               methods("Chunk", "Read"),
               methods("Cluster", "ListServers"),
               methods("Session", "OpenSession RenewSession EndSession LeaseFiles LeaseChunks"),
-              methods("Namespace", "Stat List OpenFile"))
+              methods("Namespace", "Stat List OpenFile OpenFiles"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
 

@@ -83,7 +83,7 @@ final class BatchCommitter implements Runnable {
     List<QueuedHandle> handles;
     synchronized (tree) {
       handles = file == null ? List.of() : List.copyOf(file.handles);
-      if (outcome instanceof CreateOutcome.Created(FileStatus status)
+      if (outcome instanceof CreateOutcome.Created(FileStatus status, _)
           && change.inode.lastChange == change.sequence
           && !change.inode.isDirectory()) {
         change.inode.ctime = status.ctime();

@@ -18,6 +18,7 @@ import io.skerry.client.FileVersions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.PosixUser;
 import io.skerry.client.SearchPage;
 import io.skerry.client.Shares;
@@ -390,6 +391,11 @@ final class RemoteFileSystem implements FileSystem {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path);
     }
     return new ReaderHandle(ContentReader.open(data, file), locks);
+  }
+
+  @Override
+  public List<OpenOutcome> openAll(List<String> paths) {
+    return new BatchOpener(calls, data, locks).open(List.copyOf(paths));
   }
 
   @Override

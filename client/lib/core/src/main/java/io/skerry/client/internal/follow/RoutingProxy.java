@@ -5,6 +5,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.follow.SiteTracker.Target;
@@ -81,6 +82,7 @@ final class RoutingProxy implements InvocationHandler {
     }
     return switch (method.getName()) {
       case "createAll" -> createAll((List<NewEntry>) arguments[0]);
+      case "openAll" -> openAll((List<String>) arguments[0]);
       case "setAll" -> setAll((List<Map.Entry<String, EntryAttributes>>) arguments[0]);
       case "extension" -> extension((Class<?>) arguments[0], method);
       case "renewCertificate" -> call(tracker.home(), method, arguments);
@@ -218,6 +220,19 @@ final class RoutingProxy implements InvocationHandler {
                     ? Optional.of(failed.failure())
                     : Optional.empty(),
             CreateOutcome.Failed::new));
+  }
+
+  private List<OpenOutcome> openAll(List<String> paths) {
+    return send(
+        paths,
+        new Batch<>(
+            Function.identity(),
+            (api, part) -> ((FileSystem) api).openAll(part),
+            it ->
+                it instanceof OpenOutcome.Failed failed
+                    ? Optional.of(failed.failure())
+                    : Optional.empty(),
+            OpenOutcome.Failed::new));
   }
 
   private List<Optional<SkerryException>> setAll(List<Map.Entry<String, EntryAttributes>> changes) {

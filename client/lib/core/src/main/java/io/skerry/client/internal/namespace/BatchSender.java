@@ -1,6 +1,7 @@
 package io.skerry.client.internal.namespace;
 
 import io.skerry.client.CreateOutcome;
+import io.skerry.client.DataRun;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
@@ -10,11 +11,16 @@ import io.skerry.proto.rpc.ApplyBatchRequest;
 import io.skerry.proto.rpc.BatchEntry;
 import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -144,7 +150,11 @@ public final class BatchSender {
               ? 1 + Math.min(1, entry.getData().getChunksCount())
               : result.getAttributes().getVersion();
       return new CreateOutcome.Created(
-          FileStatusMapper.written(path, result.getAttributes(), version));
+          FileStatusMapper.written(path, result.getAttributes(), version),
+          entry.getData().getChunksList().stream()
+              .sorted(Comparator.comparingLong(NewChunk::getOffset))
+              .map(BatchSender::run)
+              .toList());
     }
     ErrorCode code = ErrorCode.ofNumber(result.getError().getCode());
     SkerryException failure =
@@ -154,6 +164,16 @@ public final class BatchSender {
       failures.put(path.namespace(), failure);
     }
     return new CreateOutcome.Failed(failure);
+  }
+
+  /// The chunks of an entry are whole and leave no gaps.
+  private static DataRun run(NewChunk chunk) {
+    return new DataRun(
+        chunk.getLength(),
+        Optional.of(new ChunkId(chunk.getChunk().getHigh(), chunk.getChunk().getLow())),
+        ChunkSalt.fromBytes(chunk.getSalt().toByteArray()),
+        0,
+        chunk.getLength());
   }
 
   /// Returns the failure of an entry that was not sent because of `cause`. Its outcome is known,

@@ -38,6 +38,7 @@ public final class MetadataCaller {
   private static final Set<String> BULK_METHODS =
       Set.of(
           NamespaceServiceGrpc.getListMethod().getFullMethodName(),
+          NamespaceServiceGrpc.getOpenFilesMethod().getFullMethodName(),
           NamespaceServiceGrpc.getApplyBatchMethod().getFullMethodName());
 
   private final ManagedChannel channel;
