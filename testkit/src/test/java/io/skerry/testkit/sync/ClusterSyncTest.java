@@ -5,17 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.ObservedClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +87,64 @@ class ClusterSyncTest {
     Files.createDirectory(first.file("d"));
     Files.copy(first.file("moved"), first.file("d/edited-copy"));
     assertTravels(first, second, "d/edited-copy", 0);
+  }
+
+  @Test
+  void smallAndMediumFilesTravelInBatches(@TempDir Path directory) throws IOException {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    Skerry observed = ObservedClient.of(alice, calls::add);
+    List<Integer> sizes = List.of(0, 100, 5_000, 20_000, 300_000, 1 << 20);
+    try (var up = new SyncedFolder(directory.resolve("up"), observed, root);
+        var down = new SyncedFolder(directory.resolve("down"), observed, root)) {
+      for (int size : sizes) {
+        Files.write(up.file("f" + size), Contents.of(size, size));
+      }
+      up.sync();
+      down.sync();
+      calls.removeIf(it -> !it.matches("open.*|create.*|stage"));
+      assertEquals(List.of("createAll", "openAll"), calls);
+      for (int size : sizes) {
+        assertEquals(-1, Files.mismatch(up.file("f" + size), down.file("f" + size)));
+      }
+
+      // The layouts from the batch are those in the cluster, so later changes share data.
+      Files.copy(down.file("f300000"), down.file("copy"));
+      assertTravels(down, up, "copy", 0);
+      insert(up.file("f" + (1 << 20)), 900_000);
+      assertTravels(up, down, "f" + (1 << 20), 600_000);
+    }
+  }
+
+  @Test
+  void changesJustBeforeABatchIsOpenedAffectOnlyTheirFiles(
+      LocalCluster cluster, @TempDir Path folder) throws IOException {
+    FileSystem files = alice.files();
+    for (String name : List.of("edited", "deleted", "revoked", "untouched")) {
+      Contents.write(files, root + "/" + name, new byte[1]);
+    }
+    ObservedClient.Observer change =
+        method -> {
+          if (method.equals("openAll") && files.exists(root + "/deleted")) {
+            files.truncate(root + "/edited", 2);
+            files.delete(root + "/deleted");
+            files.setMode(root + "/revoked", 0600);
+          }
+        };
+    try (Skerry bob = cluster.connect("bob");
+        var reader = new SyncedFolder(folder, ObservedClient.of(bob, change), root)) {
+      SyncReport report = reader.attempt(SyncListener.NONE);
+
+      assertEquals(List.of("revoked"), report.problems().stream().map(Problem::path).toList());
+      assertEquals(2, Files.size(reader.file("edited")));
+      assertEquals(1, Files.size(reader.file("untouched")));
+      assertFalse(Files.exists(reader.file("deleted")) || Files.exists(reader.file("revoked")));
+    }
+  }
+
+  @Test
+  void mediumFileKeepsItsHoles() throws IOException {
+    Files.write(first.file("sparse"), new byte[1 << 20]);
+    assertTravels(first, second, "sparse", 0);
   }
 
   private static void abortHalfway(SyncedFolder folder) {

@@ -5,6 +5,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.internal.endpoint.Layout;
@@ -14,8 +15,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Creates the missing names of the target. A changed file becomes a new inode, so that its name,
 /// content and attributes appear in one commit. Thread-safe.
@@ -72,14 +77,21 @@ final class EntryCopier {
 
   private void createBatch(List<Missing> names, int readers) throws IOException {
     List<Ready> batch = Collections.synchronizedList(new ArrayList<>());
-    round
-        .parallel()
-        .forEach(
-            names,
-            readers,
-            name ->
-                round.attempt(
-                    name.path(), name.size(), () -> prepareOrCopy(name).ifPresent(batch::add)));
+    Map<Missing, OpenOutcome> opened = openFiles(names);
+    try {
+      round
+          .parallel()
+          .forEach(
+              names,
+              readers,
+              name ->
+                  round.attempt(
+                      name.path(),
+                      name.size(),
+                      () -> prepareOrCopy(name, opened).ifPresent(batch::add)));
+    } finally {
+      opened.values().forEach(OpenOutcome::close);
+    }
     List<CreateOutcome> outcomes =
         round.target().files().createAll(batch.stream().map(it -> it.entry().replacing()).toList());
     round
@@ -100,6 +112,17 @@ final class EntryCopier {
     }
   }
 
+  private Map<Missing, OpenOutcome> openFiles(List<Missing> names) throws IOException {
+    List<Missing> files =
+        names.stream().filter(it -> it.target() == 0 && it.type() == FileType.REGULAR).toList();
+    List<String> paths = new ArrayList<>();
+    for (Missing file : files) {
+      paths.add(round.source().path(file.source()));
+    }
+    Iterator<OpenOutcome> outcomes = round.source().files().openAll(paths).iterator();
+    return files.stream().collect(Collectors.toMap(Function.identity(), it -> outcomes.next()));
+  }
+
   private void record(Ready ready, FileStatus copy) throws IOException {
     if (ready.original().isPresent()) {
       round.copies().put(ready.original().get(), copy, Layout.EMPTY);
@@ -109,16 +132,18 @@ final class EntryCopier {
   }
 
   /// Returns the entry for a batch, or else copies the file and returns empty.
-  private Optional<Ready> prepareOrCopy(Missing name) throws IOException {
+  private Optional<Ready> prepareOrCopy(Missing name, Map<Missing, OpenOutcome> opened)
+      throws IOException {
     String path = round.target().path(name.parent(), name.name());
     if (name.target() != 0) {
       return Optional.of(
           new Ready(
               name, Optional.empty(), NewEntry.hardLink(path, round.target().path(name.target()))));
     }
-    if (name.type() == FileType.REGULAR) {
+    OpenOutcome file = opened.get(name);
+    if (file != null) {
       try {
-        return prepareOrCopyFile(name, path);
+        return prepareOrCopyFile(name, path, file.reader());
       } catch (InvalidContentException e) {
         omit(name, e);
         return Optional.empty();
@@ -153,23 +178,22 @@ final class EntryCopier {
         .omitted(name.path(), "not mirrored, because it cannot be read: " + cause.getMessage());
   }
 
-  private Optional<Ready> prepareOrCopyFile(Missing name, String path) throws IOException {
-    try (FileReader reader = round.source().files().open(round.source().path(name.source()))) {
-      EntryAttributes wanted = attributes.forCopyOf(reader.status());
-      if (reader.size() > SMALL_BYTES || reader.nextHole(0) < reader.size()) {
-        new StagedCopy(round, limiter, name, reader).run(wanted);
-        return Optional.empty();
-      }
-      ByteBuffer content = ByteBuffer.allocate((int) reader.size());
-      limiter.acquire(reader.size());
-      try {
-        reader.read(0, content.array(), 0, content.capacity());
-      } catch (SkerryException e) {
-        throw InvalidContentException.ofRead(e);
-      }
-      round.tracker().advance(0, reader.size());
-      return Optional.of(
-          new Ready(name, Optional.of(reader.status()), NewEntry.file(path, content, wanted)));
+  private Optional<Ready> prepareOrCopyFile(Missing name, String path, FileReader reader)
+      throws IOException {
+    EntryAttributes wanted = attributes.forCopyOf(reader.status());
+    if (reader.size() > SMALL_BYTES || reader.nextHole(0) < reader.size()) {
+      new StagedCopy(round, limiter, name, reader).run(wanted);
+      return Optional.empty();
     }
+    ByteBuffer content = ByteBuffer.allocate((int) reader.size());
+    limiter.acquire(reader.size());
+    try {
+      reader.read(0, content.array(), 0, content.capacity());
+    } catch (SkerryException e) {
+      throw InvalidContentException.ofRead(e);
+    }
+    round.tracker().advance(0, reader.size());
+    return Optional.of(
+        new Ready(name, Optional.of(reader.status()), NewEntry.file(path, content, wanted)));
   }
 }

@@ -21,6 +21,7 @@ import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.Sources;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Modes;
@@ -432,6 +433,14 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public Source openLatest(String path, Entry expected) throws IOException {
     return ClusterSource.open(tree(), path, expected, exact);
+  }
+
+  @Override
+  public Sources openAll(Map<String, Entry> expected) {
+    ClusterTree known = bound;
+    return known == null || expected.size() < 2
+        ? this::openLatest
+        : new ClusterSources(known, expected);
   }
 
   @Override

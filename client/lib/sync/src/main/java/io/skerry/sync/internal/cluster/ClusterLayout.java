@@ -5,6 +5,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.error.SkerryException;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Layout;
+import java.util.List;
 
 /// Describes files in a cluster as ranges of chunks.
 public final class ClusterLayout {
@@ -12,7 +13,11 @@ public final class ClusterLayout {
 
   /// Returns the layout of an open file. Reads no data.
   public static Layout of(FileReader reader) throws SkerryException {
-    return new Layout(reader.runs().stream().map(ClusterLayout::segment).toList());
+    return of(reader.runs());
+  }
+
+  static Layout of(List<DataRun> runs) {
+    return new Layout(runs.stream().map(ClusterLayout::segment).toList());
   }
 
   private static Layout.Segment segment(DataRun run) {

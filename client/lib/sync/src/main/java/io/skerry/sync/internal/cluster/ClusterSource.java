@@ -23,24 +23,34 @@ record ClusterSource(ClusterTree tree, String path, FileReader reader, Optional<
   static ClusterSource open(ClusterTree tree, String path, Entry expected, boolean latest)
       throws IOException {
     try {
-      FileReader reader = tree.files().open(PinnedPath.of(tree.resolve(path), expected.id()));
-      if (ClusterTree.entry(reader.status()).sameVersion(expected)) {
-        return new ClusterSource(tree, path, reader, Optional.empty());
-      }
-      try {
-        Entry found = latest ? tree.describe(reader.status()) : Entry.ABSENT;
-        if (!found.isFile()
-            || found.size() < expected.size()
-            || found.attributes().differsInAccess(expected.attributes())) {
-          throw new StaleEntryException(path);
-        }
-        return new ClusterSource(tree, path, reader, Optional.of(found));
-      } catch (IOException e) {
-        reader.close();
-        throw e;
-      }
+      return of(tree, path, tree.files().open(pinned(tree, path, expected)), expected, latest);
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  static String pinned(ClusterTree tree, String path, Entry expected) throws IOException {
+    return PinnedPath.of(tree.resolve(path), expected.id());
+  }
+
+  /// Takes over a reader of the [#pinned] path, and closes it on failure.
+  static ClusterSource of(
+      ClusterTree tree, String path, FileReader reader, Entry expected, boolean latest)
+      throws IOException {
+    if (ClusterTree.entry(reader.status()).sameVersion(expected)) {
+      return new ClusterSource(tree, path, reader, Optional.empty());
+    }
+    try {
+      Entry found = latest ? tree.describe(reader.status()) : Entry.ABSENT;
+      if (!found.isFile()
+          || found.size() < expected.size()
+          || found.attributes().differsInAccess(expected.attributes())) {
+        throw new StaleEntryException(path);
+      }
+      return new ClusterSource(tree, path, reader, Optional.of(found));
+    } catch (IOException e) {
+      reader.close();
+      throw e;
     }
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes independent operations: creations and exact overwrites in bulk requests, all others
 /// concurrently.
 final class OperationBatch {
-  /// The layout of a smaller file is not worth a request.
+  /// The layout of a smaller file is not worth storing.
   private static final int MIN_LAYOUT_BYTES = (16 << 10) + 1;
 
   private final ClusterTree tree;
@@ -53,12 +53,8 @@ final class OperationBatch {
     // Operations on hard links of one file change its ctime, so they run one after another.
     Map<Long, List<Integer>> byInode = new HashMap<>();
     for (int i = 0; i < outcomes.length; i++) {
-      Entry entry =
-          outcomes[i] instanceof Outcome.Applied applied
-              ? applied.entry()
-              : operations.get(i).expected();
-      if (outcomes[i] == null || entry.size() >= MIN_LAYOUT_BYTES) {
-        byInode.computeIfAbsent(entry.id(), id -> new ArrayList<>()).add(i);
+      if (outcomes[i] == null) {
+        byInode.computeIfAbsent(operations.get(i).expected().id(), id -> new ArrayList<>()).add(i);
       }
     }
     calls.forEach(List.copyOf(byInode.values()), group -> group.forEach(this::complete));
@@ -118,7 +114,11 @@ final class OperationBatch {
       int index = indexes.get(i);
       Operation operation = operations.get(index);
       if (results.get(i) instanceof CreateOutcome.Created created) {
-        outcomes[index] = new Outcome.Applied(entry(operation, created.status()), Layout.EMPTY);
+        Entry entry = entry(operation, created.status());
+        outcomes[index] =
+            new Outcome.Applied(
+                entry,
+                entry.size() < MIN_LAYOUT_BYTES ? Layout.EMPTY : ClusterLayout.of(created.runs()));
       } else if (results.get(i) instanceof CreateOutcome.Failed failed
           && !needsStaging(index, failed.failure().errorCode())) {
         fail(
@@ -163,22 +163,17 @@ final class OperationBatch {
             : new Attributes(ClusterTree.mode(status), 0, ""));
   }
 
-  /// Executes an operation unless a bulk request did, and adds the layout of a written file.
+  /// Executes an operation that no bulk request has covered.
   private void complete(int index) {
     Operation operation = operations.get(index);
     try {
-      if (outcomes[index] == null) {
-        requireOnline();
-        Entry entry =
-            new EntryUpdate(tree, operation.path(), operation.expected()).apply(operation.action());
-        outcomes[index] = new Outcome.Applied(entry, Layout.EMPTY);
-      }
-      if (operation.action() instanceof Operation.Write
-          && outcomes[index] instanceof Outcome.Applied applied
-          && applied.entry().size() >= MIN_LAYOUT_BYTES
-          && offline == null) {
-        outcomes[index] = tree.withLayout(operation.path(), applied.entry(), this::noteOffline);
-      }
+      requireOnline();
+      Entry entry =
+          new EntryUpdate(tree, operation.path(), operation.expected()).apply(operation.action());
+      outcomes[index] =
+          operation.action() instanceof Operation.Write && entry.size() >= MIN_LAYOUT_BYTES
+              ? tree.withLayout(operation.path(), entry, this::noteOffline)
+              : new Outcome.Applied(entry, Layout.EMPTY);
     } catch (IOException e) {
       fail(index, e);
     }

@@ -121,6 +121,14 @@ public interface Endpoint extends Closeable {
     return open(path, expected);
   }
 
+  /// Prepares to open a few hundred small files, which may save requests. A file's error is
+  /// reported when it is opened.
+  ///
+  /// @param expected the files by path
+  default Sources openAll(Map<String, Entry> expected) {
+    return this::openLatest;
+  }
+
   /// Starts or resumes a file of any size that will replace `expected`.
   ///
   /// @param tag identifies the content; data of an earlier sink with this path and tag is kept. If

@@ -10,6 +10,7 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.Sources;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.plan.Delta;
 import io.skerry.sync.internal.plan.Move;
@@ -25,6 +26,9 @@ import java.util.Optional;
 final class FileCopier {
   /// Files up to this size are sent whole, many per request, unless they are duplicates.
   static final int SMALL_BYTES = 256 << 10;
+
+  /// The same for a file that has no holes and no previous version with which to share data.
+  static final int SMALL_NEW_BYTES = 1 << 20;
 
   /// For a smaller duplicate, the requests to share its data would exceed the data itself.
   private static final int MIN_DUPLICATE_BYTES = 1024;
@@ -54,13 +58,23 @@ final class FileCopier {
     this.journal = journal;
   }
 
+  /// Returns whether the file of a step may be sent in a batch.
+  static boolean isSmall(Step step) {
+    return step.source().size() <= (step.expected().isFile() ? SMALL_BYTES : SMALL_NEW_BYTES);
+  }
+
+  private static boolean needsHoles(Entry entry, Layout layout) {
+    return entry.size() > SMALL_BYTES
+        && layout.segments().stream().anyMatch(it -> it.object().equals(Layout.ZEROS));
+  }
+
   /// Reads a small file for a batch, or else copies the file and returns empty.
-  Optional<Ready> prepareOrCopy(Step planned) throws IOException {
+  Optional<Ready> prepareOrCopy(Step planned, Sources sources) throws IOException {
     Side side = planned.target().other();
-    try (Source source = pair.on(side).openLatest(planned.path(), planned.source())) {
+    try (Source source = sources.open(planned.path(), planned.source())) {
       Entry entry = source.newer().orElse(planned.source());
       Step step = new Step(planned.kind(), planned.target(), planned.item().with(side, entry));
-      boolean small = entry.size() <= SMALL_BYTES;
+      boolean small = isSmall(step);
       byte[] bytes = null;
       Layout layout = source.layout().orElse(null);
       if (layout == null) {
@@ -69,7 +83,7 @@ final class FileCopier {
             bytes != null ? Chunker.split(bytes) : reader.hash(side, step.path(), entry).layout();
       }
       Optional<Basis> duplicate = findDuplicate(step, layout);
-      if (!small || duplicate.isPresent()) {
+      if (!small || duplicate.isPresent() || needsHoles(entry, layout)) {
         copy(step, source, layout, duplicate.isPresent() ? duplicate.get() : previousVersion(step));
         return Optional.empty();
       }

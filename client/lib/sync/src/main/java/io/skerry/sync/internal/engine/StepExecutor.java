@@ -3,8 +3,10 @@ package io.skerry.sync.internal.engine;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Sources;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.AttributeMerge;
@@ -20,6 +22,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -297,10 +300,7 @@ final class StepExecutor {
       List<Step> small = new ArrayList<>();
       for (Step step : steps) {
         if (step.target() == side && !tracker.isBlocked(step.path())) {
-          (step.kind() == Step.Kind.COPY && step.source().size() > FileCopier.SMALL_BYTES
-                  ? large
-                  : small)
-              .add(step);
+          (step.kind() == Step.Kind.COPY && !FileCopier.isSmall(step) ? large : small).add(step);
         }
       }
       batches.addAll(partition(small));
@@ -312,10 +312,7 @@ final class StepExecutor {
 
   private void runBatch(List<Step> steps) throws IOException {
     Side target = steps.get(0).target();
-    List<FileCopier.Ready> ready =
-        pair.parallel().map(steps, pair.threads(target.other()), this::prepare).stream()
-            .flatMap(Optional::stream)
-            .toList();
+    List<FileCopier.Ready> ready = prepareAll(steps, target.other());
     if (!ready.isEmpty()) {
       List<Journal.Prepared> changes = ready.stream().map(FileCopier.Ready::change).toList();
       journal.begin(changes);
@@ -334,13 +331,29 @@ final class StepExecutor {
     }
   }
 
-  private Optional<FileCopier.Ready> prepare(Step step) throws IOException {
+  private static boolean copiesFile(Step step) {
+    return step.kind() == Step.Kind.COPY && step.source().isFile();
+  }
+
+  private List<FileCopier.Ready> prepareAll(List<Step> steps, Side from) throws IOException {
+    Map<String, Entry> files = new LinkedHashMap<>();
+    steps.stream()
+        .filter(StepExecutor::copiesFile)
+        .forEach(it -> files.put(it.path(), it.source()));
+    try (Sources sources = pair.on(from).openAll(files)) {
+      return pair.parallel().map(steps, pair.threads(from), step -> prepare(step, sources)).stream()
+          .flatMap(Optional::stream)
+          .toList();
+    }
+  }
+
+  private Optional<FileCopier.Ready> prepare(Step step, Sources sources) throws IOException {
     try {
-      if (step.kind() == Step.Kind.COPY && step.source().isFile()) {
+      if (copiesFile(step)) {
         if (step.target() == Side.REMOTE) {
           pair.openFiles().requireQuiet(step.path());
         }
-        return copier.prepareOrCopy(step);
+        return copier.prepareOrCopy(step, sources);
       }
       Operation.Action action =
           switch (step.kind()) {
