@@ -9,20 +9,33 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.OpenOutcome;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.ObservedClient;
+import io.skerry.transfer.PathFilter;
+import io.skerry.transfer.Transfer;
+import io.skerry.transfer.TransferSettings;
+import io.skerry.transfer.cluster.ClusterStore;
+import io.skerry.transfer.local.LocalStore;
+import io.skerry.transfer.store.Location;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `openAll` has the result of `open` for each path.
 @ExtendWith(SharedCluster.class)
@@ -97,6 +110,38 @@ class OpenAllTest {
           assertEquals(describe(() -> user.open(path)), describe(outcomes.get(i)::reader));
         }
       }
+    }
+  }
+
+  @Test
+  void transferOpensFilesTogetherAndFollowsReplacements(LocalCluster cluster, @TempDir Path local)
+      throws Exception {
+    try (Skerry alice = cluster.connect("alice")) {
+      FileSystem files = alice.files();
+      String tree = files.createDirectory(DIR + "-transfer", 0755).path();
+      files.createAll(
+          IntStream.range(1, 100).mapToObj(it -> file(tree + "/" + it, it, 0644)).toList());
+      List<String> opens = new CopyOnWriteArrayList<>();
+      ObservedClient.Observer observer =
+          method -> {
+            if (method.startsWith("open") && opens.add(method) && opens.size() == 1) {
+              files.createAll(List.of(file(tree + "/1", 7, 0644).replacing()));
+            }
+          };
+      var from = new ClusterStore(ObservedClient.of(alice, observer));
+      var to = new LocalStore(local.resolve("cache"), false, ProcessEnvironment.ofProcess());
+      var settings = new TransferSettings(1, PathFilter.ALL, Set.of());
+      List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+      try (var transfer = new Transfer(from, to, settings, failures::add)) {
+        transfer.copy(from.resolve(tree).orElseThrow(), Location.of(local + "/copy"));
+      }
+
+      assertEquals(List.of(), failures);
+      // The single opens are of the replaced file and of its successor.
+      assertEquals(List.of("openAll", "open", "open"), opens);
+      assertArrayEquals(Contents.of(7, 7), Files.readAllBytes(local.resolve("copy/1")));
+      assertArrayEquals(Contents.of(99, 99), Files.readAllBytes(local.resolve("copy/99")));
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /// @param stopped polled between reads; when it is true, methods throw [CancellationException]
 public record ContentCopier(TransferListener listener, BooleanSupplier stopped) {
   private static final int BUFFER_BYTES = 1 << 20;
-  private static final int MAX_SMALL_BYTES = 1 << 20;
+  static final int MAX_SMALL_BYTES = 1 << 20;
 
   /// Reads a whole file if it is small and has no holes.
   Optional<ByteBuffer> readSmall(Content content) throws IOException {

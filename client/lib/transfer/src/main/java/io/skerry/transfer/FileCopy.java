@@ -164,7 +164,7 @@ final class FileCopy extends EntryCopy {
     } else if (has(Flag.CLONE) && source.size() > 0) {
       copied(cloneData());
     } else {
-      copyData().run();
+      context.open(source, opening -> attempt(() -> copyData(opening).run()));
     }
   }
 
@@ -186,8 +186,8 @@ final class FileCopy extends EntryCopy {
   }
 
   /// Reads the source and returns the step to take once it is closed.
-  private Step copyData() throws IOException {
-    try (Content content = source.open()) {
+  private Step copyData(Content.Opening opening) throws IOException {
+    try (Content content = opening.open()) {
       Entry opened = content.entry();
       context.listener.discovered(opened.size());
       Optional<ByteBuffer> data =

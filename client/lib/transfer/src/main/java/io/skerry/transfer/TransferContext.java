@@ -2,6 +2,7 @@ package io.skerry.transfer;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Store;
@@ -37,9 +38,12 @@ final class TransferContext {
   final Scheduler scheduler;
   final HardLinkTable hardLinks = new HardLinkTable();
 
+  private final Scheduler.Batcher<QueuedOpen> opens;
   private final Scheduler.Batcher<QueuedCreation> creations;
   private final Scheduler.Batcher<QueuedUpdate> updates;
   private final AtomicBoolean stopped = new AtomicBoolean();
+
+  private record QueuedOpen(Entry file, Consumer<Content.Opening> callback) {}
 
   private record QueuedCreation(Creation creation, Consumer<Entry.Lookup> callback) {}
 
@@ -54,8 +58,35 @@ final class TransferContext {
     attributes = new AttributeMapper(from, to, settings);
     contents = new ContentCopier(listener, stopped::get);
     scheduler = new Scheduler(settings.parallelism(), this::abort);
+    opens = scheduler.batcher(from.batchSize(), this::openAll);
     creations = scheduler.batcher(to.batchSize(), this::createAll);
     updates = scheduler.batcher(to.batchSize(), this::updateAll);
+  }
+
+  /// Passes a regular file to `callback`; a small one after opening it with the next batch.
+  void open(Entry file, Consumer<Content.Opening> callback) {
+    if (from.batchSize() == 1 || file.size() > ContentCopier.MAX_SMALL_BYTES) {
+      callback.accept(file::open);
+    } else {
+      opens.add(new QueuedOpen(file, callback), file.size());
+    }
+  }
+
+  /// Each file gets a task, so that the reads overlap. These run before any that opens more files.
+  private void openAll(List<QueuedOpen> batch) {
+    if (!isStopped()) {
+      Iterator<Content.Opening> results =
+          from.openAll(batch.stream().map(QueuedOpen::file).toList()).iterator();
+      scheduler.submit(batch.stream().map(queued -> task(queued, results.next())).toList());
+    }
+  }
+
+  private static Runnable task(QueuedOpen queued, Content.Opening opening) {
+    return () -> {
+      try (opening) {
+        queued.callback().accept(opening);
+      }
+    };
   }
 
   /// Creates an entry with the next batch and passes the result to `callback`.

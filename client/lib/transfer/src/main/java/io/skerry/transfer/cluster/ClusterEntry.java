@@ -4,6 +4,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -99,8 +100,7 @@ record ClusterEntry(FileSystem files, FileStatus status, long parentInode) imple
     FileStatus current = status;
     for (int attempt = 1; ; attempt++) {
       try {
-        FileReader reader = files.open(PinnedPath.of(current));
-        return new ClusterContent(new ClusterEntry(files, reader.status(), parentInode), reader);
+        return content(files.open(PinnedPath.of(current)));
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.STALE || attempt == MAX_REPLACEMENTS) {
           throw e;
@@ -111,6 +111,28 @@ record ClusterEntry(FileSystem files, FileStatus status, long parentInode) imple
         }
       }
     }
+  }
+
+  private Content content(FileReader reader) {
+    return new ClusterContent(new ClusterEntry(files, reader.status(), parentInode), reader);
+  }
+
+  /// @param outcome of opening this file's pinned path
+  Content.Opening opening(OpenOutcome outcome) {
+    return new Content.Opening() {
+      @Override
+      public Content open() throws IOException {
+        return outcome instanceof OpenOutcome.Failed failed
+                && failed.failure().errorCode() == ErrorCode.STALE
+            ? ClusterEntry.this.open()
+            : content(outcome.reader());
+      }
+
+      @Override
+      public void close() {
+        outcome.close();
+      }
+    };
   }
 
   @Override

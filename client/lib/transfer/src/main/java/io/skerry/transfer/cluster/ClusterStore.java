@@ -10,6 +10,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.Skerry;
 import io.skerry.client.StagedFile;
 import io.skerry.client.TreeClone;
@@ -20,6 +21,7 @@ import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transfer.store.Accounts;
+import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
@@ -30,6 +32,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,6 +141,20 @@ public final class ClusterStore implements Store {
   @Override
   public int batchSize() {
     return BATCH_SIZE;
+  }
+
+  @Override
+  public List<Content.Opening> openAll(List<Entry> entries) {
+    List<String> paths = new ArrayList<>();
+    try {
+      for (Entry entry : entries) {
+        paths.add(pinned(entry));
+      }
+    } catch (SkerryException e) {
+      return Store.super.openAll(entries); // which reports it for that file
+    }
+    Iterator<OpenOutcome> outcomes = files.openAll(paths).iterator();
+    return entries.stream().map(it -> ((ClusterEntry) it).opening(outcomes.next())).toList();
   }
 
   @Override

@@ -19,6 +19,16 @@ public interface Content extends Closeable {
   /// @return the number of bytes read, which is less than `length` only at the end of the file
   int read(long position, byte[] buffer, int length) throws IOException;
 
+  /// A file that may be open already. Closing it releases the file, even if it was never used.
+  interface Opening extends AutoCloseable {
+
+    /// Like [Entry#open]. Must be called at most once.
+    Content open() throws IOException;
+
+    @Override
+    default void close() {}
+  }
+
   /// Throws if the bytes read so far may not all belong to one version of the file.
   default void verifyUnchanged() throws IOException {}
 }

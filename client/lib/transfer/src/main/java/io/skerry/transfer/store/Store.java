@@ -15,8 +15,15 @@ public interface Store {
   /// Looks up an entry, following symbolic links; empty if there is none or a link dangles.
   Optional<Entry> resolve(String path) throws IOException;
 
-  /// Returns the number of entries worth passing to [#createAll] and [#updateAll] at once.
+  /// Returns the number of entries worth passing to a method that takes a list.
   int batchSize();
+
+  /// Prepares to open regular files of this store. The caller must close the results.
+  ///
+  /// @return one result for each file, in order
+  default List<Content.Opening> openAll(List<Entry> files) {
+    return files.stream().<Content.Opening>map(file -> file::open).toList();
+  }
 
   /// Creates entries in existing directories. Each succeeds or fails on its own.
   ///
