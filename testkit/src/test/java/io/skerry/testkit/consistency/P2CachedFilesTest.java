@@ -73,7 +73,10 @@ class P2CachedFilesTest {
     eventually(
         () -> {
           CachedFiles.PrefetchedFile prefetched =
-              CachedFiles.of(bob.files()).prefetchFile(path(name)).orElseThrow();
+              CachedFiles.of(bob.files())
+                  .prefetchFiles(List.of(path("none"), path(name)))
+                  .getLast()
+                  .orElseThrow();
           prefetched.reader().close();
           opened.set(prefetched);
           return isCachedAfterListing(name) && prefetched.current().getAsBoolean();

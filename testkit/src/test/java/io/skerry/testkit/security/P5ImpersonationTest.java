@@ -157,9 +157,9 @@ class P5ImpersonationTest {
         assertEquals(Optional.empty(), CachedFiles.of(other).cachedStatus(directory + "/f"));
         cacheableReads(other, directory)
             .forEach(read -> assertRefused(ErrorCode.PERMISSION_DENIED, read));
-        assertRefused(
-            ErrorCode.PERMISSION_DENIED,
-            () -> CachedFiles.of(other).prefetchFile(directory + "/f"));
+        assertEquals(
+            List.of(Optional.empty()),
+            CachedFiles.of(other).prefetchFiles(List.of(directory + "/f")));
       }
       root.setMode(directory, 0700);
       cacheableReads(direct.impersonate(unregistered), directory)

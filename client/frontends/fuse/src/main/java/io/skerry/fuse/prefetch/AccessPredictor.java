@@ -12,6 +12,12 @@ final class AccessPredictor<D> {
   /// Total number of entries in the LRU cache of listings; about 15 MB.
   static final int MAX_ENTRIES = 100_000;
 
+  static final int MAX_DIRECTORY_DEPTH = 32;
+  private static final int MAX_FILE_DEPTH = 64;
+
+  /// Files are predicted a quarter of the depth at a time, so that they share a request.
+  private static final int BATCHES_PER_DEPTH = 4;
+
   /// Fixed overhead of a listing, measured in entries.
   private static final int LISTING_OVERHEAD = 4;
 
@@ -20,8 +26,8 @@ final class AccessPredictor<D> {
   private static final int MAX_PREFETCH_ENTRIES = 8_000;
 
   private final SequencedMap<D, Listing> listings = new LinkedHashMap<>(16, 0.75f, true);
-  private final AccessRateTracker files = new AccessRateTracker();
-  private final AccessRateTracker directories = new AccessRateTracker();
+  private final AccessRateTracker files = new AccessRateTracker(MAX_FILE_DEPTH);
+  private final AccessRateTracker directories = new AccessRateTracker(MAX_DIRECTORY_DEPTH);
   private int entries;
   private int lastSize = 1;
 
@@ -73,6 +79,8 @@ final class AccessPredictor<D> {
         type == FileType.DIRECTORY
             ? Math.min(directories.recordAccess(nowNanos), MAX_PREFETCH_ENTRIES / lastSize)
             : files.recordAccess(nowNanos);
-    return listing.of(type).predict(depth);
+    return listing
+        .of(type)
+        .predict(depth, type == FileType.DIRECTORY ? 1 : depth / BATCHES_PER_DEPTH);
   }
 }

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 /// entries are used before they expire, and the depth doubles with each round trip while
 /// prefetching helps. Not thread-safe.
 final class AccessRateTracker {
-  static final int MAX_DEPTH = 32;
 
   /// Fewer sequential accesses may be coincidental.
   private static final int MIN_ACCESSES = 3;
@@ -15,11 +14,16 @@ final class AccessRateTracker {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ArrayDeque<Long> accessTimes = new ArrayDeque<>();
+  private final int maxDepth;
+
+  AccessRateTracker(int maxDepth) {
+    this.maxDepth = maxDepth;
+  }
 
   /// Records a sequential access and returns the prefetch depth.
   int recordAccess(long nowNanos) {
     accessTimes.addLast(nowNanos);
-    while (accessTimes.size() > MAX_DEPTH || nowNanos - accessTimes.getFirst() > WINDOW_NANOS) {
+    while (accessTimes.size() > maxDepth || nowNanos - accessTimes.getFirst() > WINDOW_NANOS) {
       accessTimes.removeFirst();
     }
     return accessTimes.size() < MIN_ACCESSES ? 0 : accessTimes.size();

@@ -52,11 +52,17 @@ final class ListingScan {
   }
 
   /// Returns those of the next `depth` entries that have not yet been opened or predicted.
-  List<Entry> predict(int depth) {
+  ///
+  /// @param minBatch fewer entries are held back, unless the listing ends with them
+  List<Entry> predict(int depth, int minBatch) {
+    List<Entry> ahead = following(inodeOrder, depth);
     List<Entry> next =
-        following(inodeOrder, depth).stream()
+        ahead.stream()
             .filter(entry -> !opened.get(entry.index()) && !predicted.get(entry.index()))
             .toList();
+    if (next.size() < minBatch && ahead.size() == depth) {
+      return List.of();
+    }
     next.forEach(entry -> predicted.set(entry.index()));
     return next;
   }

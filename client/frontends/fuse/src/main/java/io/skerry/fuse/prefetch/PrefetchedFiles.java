@@ -6,14 +6,21 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.client.spi.CachedFiles.PrefetchedFile;
 import io.skerry.client.spi.LeasedStatus;
+import io.skerry.proto.parallel.Parallel;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 
 /// Opens files speculatively and reads the small ones. A prefetched reader is used only while a
 /// delegation guarantees that a new open would return the same result. Errors are ignored; the
@@ -25,11 +32,15 @@ public final class PrefetchedFiles {
   private static final int MAX_BYTES = 32 << 20;
   private static final int MAX_FILES = 256;
 
+  /// Most lookups are served from the cached listing.
+  private static final int CONCURRENT_LOOKUPS = 16;
+
   /// Bounds both the wait for a prefetch and the time its result is retained.
   private static final long TIMEOUT_SECONDS = 4;
 
   private final Map<Key, Prefetch> unclaimed = new ConcurrentHashMap<>();
   private final Map<FileReader, Prefetch> byReader = new ConcurrentHashMap<>();
+  private final Parallel lookups = new Parallel(CONCURRENT_LOOKUPS);
   private final Semaphore filePermits = new Semaphore(MAX_FILES);
   private final Semaphore bytePermits = new Semaphore(MAX_BYTES);
 
@@ -48,31 +59,67 @@ public final class PrefetchedFiles {
       CompletableFuture<Optional<byte[]>> content,
       CompletableFuture<Boolean> done) {}
 
-  /// Starts a prefetch unless too many are active.
+  /// A file to prefetch.
   ///
   /// @param cachedVersion version already in the page cache, which need not be read
-  void start(FileSystem userFiles, String path, long cachedVersion) {
-    if (filePermits.tryAcquire()) {
-      Key file = new Key(userFiles, path);
-      Prefetch prefetch =
-          new Prefetch(futureWithTimeout(), futureWithTimeout(), new CompletableFuture<>());
-      if (unclaimed.putIfAbsent(file, prefetch) == null) {
-        Thread.ofVirtual().name("prefetch-file").start(() -> run(file, cachedVersion, prefetch));
-      } else {
-        filePermits.release();
+  record Candidate(String path, long cachedVersion) {}
+
+  private record Started(Key file, long cachedVersion, Prefetch prefetch) {}
+
+  /// Starts prefetching files of one namespace, as far as not too many are active.
+  void start(FileSystem userFiles, List<Candidate> candidates) {
+    List<Started> batch = new ArrayList<>();
+    for (Candidate candidate : candidates) {
+      if (filePermits.tryAcquire()) {
+        Key file = new Key(userFiles, candidate.path());
+        Prefetch prefetch =
+            new Prefetch(futureWithTimeout(), futureWithTimeout(), new CompletableFuture<>());
+        if (unclaimed.putIfAbsent(file, prefetch) == null) {
+          batch.add(new Started(file, candidate.cachedVersion(), prefetch));
+        } else {
+          filePermits.release();
+        }
       }
+    }
+    if (!batch.isEmpty()) {
+      Thread.ofVirtual().name("prefetch-open").start(() -> open(CachedFiles.of(userFiles), batch));
     }
   }
 
-  private void run(Key file, long cachedVersion, Prefetch prefetch) {
-    Optional<PrefetchedFile> result = Optional.empty();
+  private void open(CachedFiles cache, List<Started> batch) {
+    SequencedSet<Started> remaining = new LinkedHashSet<>(batch);
+    BiConsumer<Started, Optional<PrefetchedFile>> opened =
+        (started, result) -> {
+          remaining.remove(started);
+          Thread.ofVirtual().name("prefetch-file").start(() -> offer(started, result));
+        };
+    try {
+      List<Boolean> stable = lookups.map(batch, it -> isStable(cache, it.file().path()));
+      for (int i = 0; i < batch.size(); i++) {
+        if (!stable.get(i)) {
+          opened.accept(batch.get(i), Optional.empty());
+        }
+      }
+      while (!remaining.isEmpty()) {
+        List<String> paths = remaining.stream().map(it -> it.file().path()).toList();
+        cache.prefetchFiles(paths).forEach(it -> opened.accept(remaining.getFirst(), it));
+      }
+    } catch (IOException | IllegalStateException e) {
+      // IllegalStateException: the mount is shutting down
+    } finally {
+      List.copyOf(remaining).forEach(it -> opened.accept(it, Optional.empty()));
+    }
+  }
+
+  private void offer(Started started, Optional<PrefetchedFile> result) {
+    Key file = started.file();
+    Prefetch prefetch = started.prefetch();
     boolean offered = false;
     try {
-      result = open(file);
       result.ifPresent(it -> byReader.put(it.reader(), prefetch));
       offered = prefetch.open().complete(result);
       if (offered && result.filter(it -> it.current().getAsBoolean()).isPresent()) {
-        readAndRetain(result.get().reader(), cachedVersion, prefetch);
+        readAndRetain(result.get().reader(), started.cachedVersion(), prefetch);
       }
     } finally {
       prefetch.content().complete(Optional.empty());
@@ -87,14 +134,12 @@ public final class PrefetchedFiles {
 
   /// Skips files that are being modified or are empty: an aborted writer cannot remove its new file
   /// once another client has opened it.
-  private static Optional<PrefetchedFile> open(Key file) {
+  private static boolean isStable(CachedFiles cache, String path) {
     try {
-      LeasedStatus found = CachedFiles.of(file.userFiles()).lookup(file.path());
-      return found.untilNanos() - System.nanoTime() > 0 && found.status().size() > 0
-          ? CachedFiles.of(file.userFiles()).prefetchFile(file.path())
-          : Optional.empty();
-    } catch (SkerryException | IllegalStateException e) {
-      return Optional.empty(); // IllegalStateException: the mount is shutting down
+      LeasedStatus found = cache.lookup(path);
+      return found.untilNanos() - System.nanoTime() > 0 && found.status().size() > 0;
+    } catch (SkerryException e) {
+      return false;
     }
   }
 

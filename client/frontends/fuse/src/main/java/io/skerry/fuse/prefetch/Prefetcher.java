@@ -9,6 +9,8 @@ import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.FileType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Observes listings and opens, and prefetches the files and directories predicted to be opened
 /// next. Thread-safe.
 public final class Prefetcher {
-  private static final int MAX_LISTINGS = 2 * AccessRateTracker.MAX_DEPTH;
+  private static final int MAX_LISTINGS = 2 * AccessPredictor.MAX_DIRECTORY_DEPTH;
 
   private final NodeTable nodes;
   private final PrefetchedFiles prefetched;
@@ -61,18 +63,19 @@ public final class Prefetcher {
     }
     boolean directory = node.type() == FileType.DIRECTORY;
     Directory parentKey = new Directory(userFiles, parent.get().inode());
+    List<PrefetchedFiles.Candidate> files = new ArrayList<>();
     for (ListingScan.Entry next :
         predictor.onOpen(parentKey, node.inode(), node.type(), System.nanoTime())) {
       String path = nodes.path(parent.get(), next.name());
       if (directory) {
         prefetchListing(new Directory(userFiles, next.inode()), InodePath.of(path, next.inode()));
       } else {
-        prefetched.start(
-            userFiles,
-            path,
-            nodes.findByInode(next.inode()).map(it -> it.pages().version()).orElse(0L));
+        files.add(
+            new PrefetchedFiles.Candidate(
+                path, nodes.findByInode(next.inode()).map(it -> it.pages().version()).orElse(0L)));
       }
     }
+    prefetched.start(userFiles, files);
     if (directory) {
       Optional.ofNullable(listings.get(new Directory(userFiles, node.inode())))
           .ifPresent(CompletableFuture::join);

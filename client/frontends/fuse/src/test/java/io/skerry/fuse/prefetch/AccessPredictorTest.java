@@ -1,6 +1,7 @@
 package io.skerry.fuse.prefetch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
@@ -82,12 +83,23 @@ class AccessPredictorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 32", "300, 7", "1100, 0"})
+  @CsvSource({"1, 64", "300, 7", "1100, 0"})
   void prefetchDepthFollowsAccessRate(long millisEach, int depth) {
     list(inodes(1, 500));
     var _ = open(inodes(1, 100), millisEach);
     prefetched.removeAll(inodes(1, 100));
-    assertEquals(depth, prefetched.size());
+    assertTrue(
+        prefetched.size() <= depth && prefetched.size() >= depth * 3 / 4, prefetched::toString);
+  }
+
+  @Test
+  void filesOfAFastScanArePredictedInBatches() {
+    list(inodes(1, 1_000));
+    long batches =
+        inodes(1, 1_000).stream()
+            .filter(inode -> !predictor.onOpen(1L, inode, type, now).isEmpty())
+            .count();
+    assertTrue(batches < 100, batches + " batches");
   }
 
   @Test

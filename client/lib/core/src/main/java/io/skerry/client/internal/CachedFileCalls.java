@@ -25,8 +25,12 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.OpenResult;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -115,25 +119,43 @@ final class CachedFileCalls implements CachedFiles {
   }
 
   @Override
-  public Optional<PrefetchedFile> prefetchFile(String path) throws SkerryException {
-    RemotePath parsed = parseInNamespace(path);
+  public List<Optional<PrefetchedFile>> prefetchFiles(List<String> paths) throws SkerryException {
+    RemotePath first = parseInNamespace(paths.get(0));
     if (delegations.isEmpty()) {
-      return Optional.empty();
+      return Collections.nCopies(paths.size(), Optional.empty());
     }
     try {
-      long session = calls.sessions().current(parsed.namespace()).id();
-      OpenFileRequest request =
-          data.calls().openRequest(parsed.reference()).setSession(session).build();
-      OpenFileReply reply =
-          delegations.get().refresh(parsed.namespace(), principal, CacheableQuery.OPEN, request);
-      return Optional.of(
-          new PrefetchedFile(
-              new ReaderHandle(ContentReader.of(data, parsed, reply, 0, /* leased= */ true), locks),
-              () -> expiresAtNanos(parsed, request, reply) - System.nanoTime() > 0,
-              () -> delegations.get().evict(parsed.namespace(), principal, request)));
+      long session = calls.sessions().current(first.namespace()).id();
+      List<RemotePath> parsed = new ArrayList<>();
+      List<OpenFileRequest> requests = new ArrayList<>();
+      for (String path : paths) {
+        RemotePath file = parseInNamespace(path);
+        if (!file.namespace().equals(first.namespace())) {
+          throw SkerryException.of(ErrorCode.CROSS_NAMESPACE, path);
+        }
+        parsed.add(file);
+        requests.add(data.calls().openRequest(file.reference()).setSession(session).build());
+      }
+      List<OpenResult> results = delegations.get().openAll(first.namespace(), principal, requests);
+      List<Optional<PrefetchedFile>> files = new ArrayList<>();
+      for (int i = 0; i < results.size(); i++) {
+        files.add(
+            results.get(i).hasFile()
+                ? Optional.of(prefetched(parsed.get(i), requests.get(i), results.get(i).getFile()))
+                : Optional.empty());
+      }
+      return files;
     } catch (CallFailedException e) {
-      throw e.forPath(parsed.toString());
+      throw e.forPath(first.toString());
     }
+  }
+
+  private PrefetchedFile prefetched(RemotePath path, OpenFileRequest request, OpenFileReply reply)
+      throws SkerryException {
+    return new PrefetchedFile(
+        new ReaderHandle(ContentReader.of(data, path, reply, 0, /* leased= */ true), locks),
+        () -> expiresAtNanos(path, request, reply) - System.nanoTime() > 0,
+        () -> delegations.orElseThrow().evict(path.namespace(), principal, request));
   }
 
   private long expiresAtNanos(RemotePath path, Message request, Message response) {

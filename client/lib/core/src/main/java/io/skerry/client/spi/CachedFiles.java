@@ -59,8 +59,12 @@ public interface CachedFiles {
   /// @param count maximum number of entries
   void prefetchListing(String directory, String after, int count) throws SkerryException;
 
-  /// Opens a file that is likely to be read soon. Returns empty if the cache is disabled.
-  Optional<PrefetchedFile> prefetchFile(String path) throws SkerryException;
+  /// Opens files that are likely to be read soon, with one request.
+  ///
+  /// @param paths 1 to 256 paths in one namespace
+  /// @return results for the leading paths, at least one. A result is empty if the file cannot be
+  ///   opened or the cache is disabled.
+  List<Optional<PrefetchedFile>> prefetchFiles(List<String> paths) throws SkerryException;
 
   /// Returns a file's attributes and how long an external cache may serve them. That cache must be
   /// registered with [#setInvalidationListener].

@@ -16,6 +16,11 @@ import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.OpenFilesRequest;
+import io.skerry.proto.rpc.OpenResult;
 import io.skerry.proto.rpc.SelfInvalidationInfo;
 import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.rpc.StatReply;
@@ -143,6 +148,41 @@ public final class Delegations implements AutoCloseable {
     Scope scope = scopes.computeIfAbsent(namespace, this::scope);
     scope.stream().touch();
     return query(scope, principal, kind, request);
+  }
+
+  /// Like [#refresh] for several opens in one request.
+  ///
+  /// @return results for the leading requests, at least one
+  public List<OpenResult> openAll(
+      String namespace, Principal principal, List<OpenFileRequest> requests)
+      throws CallFailedException {
+    Scope scope = scopes.computeIfAbsent(namespace, this::scope);
+    scope.stream().touch();
+    CacheableQuery<OpenFileRequest, OpenFileReply> kind = CacheableQuery.OPEN;
+    List<MetadataCache.PendingRequest> pending =
+        requests.stream().map(it -> scope.cache().beginRequest(principal.key(it))).toList();
+    try {
+      OpenFilesRequest.Builder batch = OpenFilesRequest.newBuilder();
+      for (int i = 0; i < requests.size(); i++) {
+        batch.addFiles(kind.withLease().apply(requests.get(i), pending.get(i).lease()));
+      }
+      List<OpenResult> results =
+          call(scope, principal, NamespaceServiceGrpc.getOpenFilesMethod(), batch.build())
+              .getResultsList();
+      if (results.isEmpty() || results.size() > requests.size()) {
+        throw new CallFailedException(
+            ErrorCode.INTERNAL, "the server returned the wrong number of results", true);
+      }
+      for (int i = 0; i < results.size(); i++) {
+        if (results.get(i).hasFile()) {
+          OpenFileReply reply = results.get(i).getFile();
+          scope.cache().complete(pending.get(i), reply, kind.delegated().apply(reply), kind.ttl());
+        }
+      }
+      return results;
+    } finally {
+      pending.forEach(scope.cache()::abandon);
+    }
   }
 
   /// Returns whether a namespace's delegations come over a high-latency link.
