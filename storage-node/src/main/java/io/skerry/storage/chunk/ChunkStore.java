@@ -16,7 +16,7 @@ public interface ChunkStore extends AutoCloseable {
     try {
       return find(task.key())
           .filter(chunk -> chunk.matches(task.length(), task.checksum()))
-          .filter(chunk -> ChunkVerification.digest(this, chunk).equals(task.digest()));
+          .filter(chunk -> ChunkVerification.hasDigest(this, chunk, task.digest()));
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();
       return Optional.empty();

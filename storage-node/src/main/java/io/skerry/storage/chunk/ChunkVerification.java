@@ -2,6 +2,7 @@ package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.ErrorCode;
 import java.util.function.IntConsumer;
 
@@ -29,18 +30,25 @@ public final class ChunkVerification {
   /// Reads and verifies the whole chunk, and computes its digest.
   ///
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
-  public static CiphertextDigest digest(ChunkStore store, ChunkRecord chunk) {
+  public static CiphertextDigest digest(ChunkStore store, ChunkRecord chunk, Algorithm algorithm) {
     IncomingChunkValidator validator = new IncomingChunkValidator(chunk.blockBytes());
-    validator.enableDigest();
+    validator.enableDigest(algorithm);
     read(store, chunk, validator, bytes -> {});
     return validator.digest();
+  }
+
+  /// Reads and verifies the whole chunk, and returns whether it has this digest.
+  ///
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
+  public static boolean hasDigest(ChunkStore store, ChunkRecord chunk, CiphertextDigest expected) {
+    return digest(store, chunk, expected.algorithm()).equals(expected);
   }
 
   /// Checks a repeated write against the stored chunk, which a relay may have forged.
   ///
   /// @throws ChunkRefusedException `CHUNK_CONFLICT` if the stored blocks have another digest
   public static void requireDigest(ChunkStore store, ChunkRecord chunk, CiphertextDigest received) {
-    if (!digest(store, chunk).equals(received)) {
+    if (!hasDigest(store, chunk, received)) {
       throw new ChunkRefusedException(
           ErrorCode.CHUNK_CONFLICT, chunk.key() + " already exists with different data");
     }

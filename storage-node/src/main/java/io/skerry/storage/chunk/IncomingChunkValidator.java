@@ -39,8 +39,8 @@ public final class IncomingChunkValidator {
   }
 
   /// Enables [#digest]. Must be called before the first block; payloads must be heap buffers.
-  public void enableDigest() {
-    hasher = Optional.of(CiphertextDigest.hasher(blockBytes));
+  public void enableDigest(CiphertextDigest.Algorithm algorithm) {
+    hasher = Optional.of(algorithm.hasher(blockBytes));
   }
 
   /// Returns the digest of all blocks, or `NONE` unless it was enabled. May be called only once.

@@ -142,7 +142,8 @@ final class DuplicateChunkRemover implements AutoCloseable {
       return Optional.of(
           new Content(
               replica.chunk().length(),
-              ChunkVerification.digest(replica.disk().store(), replica.chunk())));
+              ChunkVerification.digest(
+                  replica.disk().store(), replica.chunk(), CiphertextDigest.Algorithm.SHA_256)));
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();
       return Optional.empty();

@@ -84,7 +84,8 @@ final class PutCall {
       IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
       Optional<ChunkRecord> existing = context.store().find(authorized.key());
       if (existing.isPresent() || ChunkCallContext.isRelay(caller)) {
-        validator.enableDigest();
+        validator.enableDigest(
+            CiphertextDigest.Algorithm.of(request.envelope().getHeader().getSha512()));
       }
       List<EncryptedBlock> blocks = validator.accept(ChunkMessages.run(run));
       validator.finish(end.getLength(), end.getChecksum());

@@ -50,9 +50,11 @@ record RenewReceiptCall(
                   () ->
                       new ChunkRefusedException(
                           ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
+      byte[] old = request.getCiphertextDigest().toByteArray();
       CiphertextDigest digest =
-          request.getWithDigest()
-              ? ChunkVerification.digest(context.store(), chunk)
+          old.length == CiphertextDigest.BYTES
+              ? ChunkVerification.digest(
+                  context.store(), chunk, CiphertextDigest.fromBytes(old).algorithm())
               : CiphertextDigest.NONE;
       responses.onNext(
           ChunkMessages.receipt(context.requireServing().receipt(chunk, chunk.epoch(), digest)));

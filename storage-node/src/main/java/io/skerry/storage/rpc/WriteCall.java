@@ -7,6 +7,7 @@ import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -36,6 +37,9 @@ final class WriteCall
   /// How long a write may outlast its capability, to allow for slow links and slow applications.
   /// Bounded because the chunk cannot be repaired or deleted on this node until the write ends.
   private static final long GRACE_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+  /// A forwarded write may wait this many times longer for a frame than a direct one.
+  private static final int RELAY_TIMEOUT_FACTOR = 20;
 
   private final ChunkCallContext context;
   private final PeerIdentity caller;
@@ -100,6 +104,7 @@ final class WriteCall
     Target opened =
         new Target(authorized.key(), authorized.capability().epoch(), header.getBlockBytes());
     opened.expectedBytes = header.getExpectedBytes();
+    opened.algorithm = Algorithm.of(header.getSha512());
     target = Optional.of(opened);
     deadlineMillis = authorized.capability().expiresAtMillis() + GRACE_MILLIS;
     Runnable proceed = () -> context.workers().execute(() -> onAdmitted(opened));
@@ -121,7 +126,7 @@ final class WriteCall
     try {
       opened.existing = context.store().find(opened.key);
       if (opened.existing.isPresent() || ChunkCallContext.isRelay(caller)) {
-        opened.validator.enableDigest();
+        opened.validator.enableDigest(opened.algorithm);
       }
       if (opened.existing.isEmpty()) {
         opened.write =
@@ -263,6 +268,12 @@ final class WriteCall
 
   @Override
   public long congestedNanos() {
+    if (ChunkCallContext.isRelay(caller)) {
+      // Only the relay sees the writer's link, and it cancels this call if the writer stalls.
+      return (context.nanoClock().getAsLong() - waitingSince)
+          / RELAY_TIMEOUT_FACTOR
+          * (RELAY_TIMEOUT_FACTOR - 1);
+    }
     return congestion.delayNanos() - congestionBaselineNanos;
   }
 
@@ -288,6 +299,7 @@ final class WriteCall
     private final int blockBytes;
     private final IncomingChunkValidator validator;
     private int expectedBytes;
+    private Algorithm algorithm = Algorithm.SHA_256;
     private Optional<ChunkRecord> existing = Optional.empty();
     private Optional<ChunkWrite> write = Optional.empty();
 

@@ -125,7 +125,7 @@ final class ShardReader implements AutoCloseable {
     if (validator.isEmpty()) {
       blockBytes = frame.envelope().getBlockBytes();
       validator = Optional.of(new IncomingChunkValidator(blockBytes));
-      validator.get().enableDigest();
+      validator.get().enableDigest(shard.task().digest().algorithm());
     }
     buffered.addAll(ChunkFetcher.validate(validator.get(), frame));
   }

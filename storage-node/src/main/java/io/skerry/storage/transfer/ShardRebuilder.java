@@ -142,7 +142,7 @@ final class ShardRebuilder {
 
   private static void verify(ReplicationTask task, int blockBytes, List<EncryptedBlock> blocks) {
     IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
-    validator.enableDigest();
+    validator.enableDigest(task.digest().algorithm());
     for (EncryptedBlock block : blocks) {
       List<Integer> length = List.of(block.bytes().remaining());
       var _ =

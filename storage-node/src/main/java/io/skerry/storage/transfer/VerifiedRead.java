@@ -47,7 +47,7 @@ final class VerifiedRead {
       throw new SourceMismatchException("the source returned a different length or checksum");
     }
     this.validator = checked(() -> new IncomingChunkValidator(header.getBlockBytes()));
-    validator.enableDigest();
+    validator.enableDigest(task.digest().algorithm());
   }
 
   int blockBytes() {

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
+import io.skerry.proto.rpc.RenewReceiptRequest;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -131,6 +133,19 @@ final class RelayTest {
           response.getReceipt().getCiphertextDigest());
       assertStored(i, chunk);
     }
+  }
+
+  @Test
+  void renewedReceiptUsesTheAlgorithmOfTheOldDigest() {
+    ChunkId chunk = newChunk();
+    assertEquals(2, relay(chunk, List.of(target(nodes.get(1), chunk))).size());
+    ByteString digest = ByteString.copyFrom(CHUNK.digest().toBytes());
+    var request =
+        RenewReceiptRequest.newBuilder()
+            .setCapability(target(nodes.get(1), chunk).getCapability())
+            .setCiphertextDigest(digest);
+    var node = ChunkServiceGrpc.newBlockingStub(clients.get(1).channel());
+    assertEquals(digest, node.renewReceipt(request.build()).getCiphertextDigest());
   }
 
   @Test

@@ -58,8 +58,9 @@ public record TestChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
     return new TestChunk(length, blockBytes, altered);
   }
 
+  /// Uses SHA-512, because on most machines the cluster tests use only SHA-256.
   public CiphertextDigest digest() {
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
+    CiphertextDigest.Hasher hasher = CiphertextDigest.Algorithm.SHA_512.hasher(blockBytes);
     blocks.forEach(block -> hasher.addBlock(block.array(), block.arrayOffset(), block.remaining()));
     return hasher.finish();
   }

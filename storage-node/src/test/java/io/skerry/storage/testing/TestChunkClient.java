@@ -92,6 +92,7 @@ public final class TestChunkClient implements AutoCloseable {
         WriteFrame.newBuilder()
             .setHeader(
                 WriteHeader.newBuilder()
+                    .setSha512(true)
                     .setCapability(ChunkMessages.proof(capability))
                     .setBlockBytes(chunk.blockBytes()))
             .build());
@@ -131,6 +132,7 @@ public final class TestChunkClient implements AutoCloseable {
         WriteFrame.newBuilder()
             .setHeader(
                 WriteHeader.newBuilder()
+                    .setSha512(true)
                     .setCapability(ChunkMessages.proof(capability))
                     .addAllForwardTo(targets)
                     .setBlockBytes(chunk.blockBytes()))
@@ -147,7 +149,7 @@ public final class TestChunkClient implements AutoCloseable {
     return put(
         capability,
         PutRequest.newBuilder()
-            .setHeader(WriteHeader.newBuilder().setBlockBytes(chunk.blockBytes()))
+            .setHeader(WriteHeader.newBuilder().setSha512(true).setBlockBytes(chunk.blockBytes()))
             .setBlocks(message(chunk.run(0, chunk.blocks().size())))
             .setEnd(WriteEnd.newBuilder().setLength(chunk.length()).setChecksum(chunk.checksum()))
             .build());

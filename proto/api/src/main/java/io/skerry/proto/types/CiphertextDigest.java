@@ -13,7 +13,42 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
   /// The value for inline chunks. It matches no data, and its encoding is empty.
   public static final CiphertextDigest NONE = new CiphertextDigest(0, 0, 0, 0);
 
-  private static final String ALGORITHM = "SHA-256";
+  /// The hash function of a digest. The writer chooses it, and the digest's last bit records it.
+  public enum Algorithm {
+    SHA_256("SHA-256"),
+    /// Faster than SHA-256 on a 64-bit CPU without SHA extensions.
+    SHA_512("SHA-512");
+
+    private final String standardName;
+
+    Algorithm(String standardName) {
+      this.standardName = standardName;
+    }
+
+    /// Returns the algorithm for new digests in this process. It can change once, when
+    /// [NativeCrypto] has been loaded.
+    public static Algorithm fastest() {
+      return of(NativeCrypto.SHARED.isSha512Faster());
+    }
+
+    /// Decodes the `sha512` field of a message.
+    public static Algorithm of(boolean sha512) {
+      return sha512 ? SHA_512 : SHA_256;
+    }
+
+    /// Returns the hash of one encrypted block.
+    public byte[] hashBlock(byte[] bytes, int offset, int length) {
+      MessageDigest block = NativeCrypto.SHARED.digest(standardName, length);
+      block.update(bytes, offset, length);
+      return block.digest();
+    }
+
+    /// @param blockBytes plaintext size of a full block; part of the digest, because it determines
+    ///   which blocks a node serves as compressed
+    public Hasher hasher(int blockBytes) {
+      return new Hasher(this, blockBytes);
+    }
+  }
 
   /// Decodes the result of [#toBytes].
   ///
@@ -41,17 +76,9 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
             .array();
   }
 
-  /// Returns the SHA-256 of one encrypted block.
-  public static byte[] hashBlock(byte[] bytes, int offset, int length) {
-    MessageDigest block = NativeCrypto.SHARED.digest(ALGORITHM, length);
-    block.update(bytes, offset, length);
-    return block.digest();
-  }
-
-  /// @param blockBytes plaintext size of a full block; part of the digest, because it determines
-  ///   which blocks a node serves as compressed
-  public static Hasher hasher(int blockBytes) {
-    return new Hasher(blockBytes);
+  /// Returns the algorithm that verifies this digest.
+  public Algorithm algorithm() {
+    return Algorithm.of((word3 & 1) == 1);
   }
 
   @Override
@@ -61,25 +88,33 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
 
   /// Computes the digest of one chunk or shard. Not thread-safe.
   public static final class Hasher {
-    private final MessageDigest digest = NativeCrypto.SHARED.digest(ALGORITHM, 0);
+    private final Algorithm algorithm;
+    private final MessageDigest digest;
 
-    private Hasher(int blockBytes) {
+    private Hasher(Algorithm algorithm, int blockBytes) {
+      this.algorithm = algorithm;
+      this.digest = NativeCrypto.SHARED.digest(algorithm.standardName, 0);
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(blockBytes).array());
     }
 
     /// Adds the next encrypted block, which must be passed whole and includes its tag.
     public void addBlock(byte[] bytes, int offset, int length) {
-      addBlockHash(hashBlock(bytes, offset, length));
+      addBlockHash(algorithm.hashBlock(bytes, offset, length));
     }
 
-    /// Adds the next block by the result of [CiphertextDigest#hashBlock].
+    /// Adds the next block by the result of [Algorithm#hashBlock].
     public void addBlockHash(byte[] hash) {
       digest.update(hash);
     }
 
     /// Returns the digest of the added blocks. The hasher must not be used afterwards.
     public CiphertextDigest finish() {
-      return fromBytes(digest.digest());
+      ByteBuffer words = ByteBuffer.wrap(digest.digest());
+      return new CiphertextDigest(
+          words.getLong(),
+          words.getLong(),
+          words.getLong(),
+          (words.getLong() & ~1L) | (algorithm == Algorithm.SHA_512 ? 1 : 0));
     }
   }
 }

@@ -25,11 +25,14 @@ public final class NativeCrypto {
   private static final String PROVIDER =
       "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
 
+  private static final int SPEED_SAMPLES = 5;
+
   private final Supplier<Optional<Provider>> loader;
   private final Executor executor;
   private final AtomicLong bytesUntilLoad = new AtomicLong(LOAD_THRESHOLD_BYTES);
   private volatile Optional<Provider> loaded = Optional.empty();
   private volatile boolean loadFinished;
+  private volatile boolean sha512Faster;
 
   public NativeCrypto(Supplier<Optional<Provider>> loader, Executor executor) {
     this.loader = loader;
@@ -46,6 +49,7 @@ public final class NativeCrypto {
         executor.execute(
             () -> {
               loaded = loader.get();
+              sha512Faster = loaded.isPresent() && measureSha512Faster();
               loadFinished = true;
             });
       }
@@ -56,6 +60,31 @@ public final class NativeCrypto {
   /// Returns whether the provider has been loaded or found to be unavailable.
   public boolean isLoadFinished() {
     return loadFinished;
+  }
+
+  /// Returns whether the native provider is loaded and computes SHA-512 faster than SHA-256.
+  public boolean isSha512Faster() {
+    return sha512Faster;
+  }
+
+  /// Measures instead of reading the CPU's features, for which Java has no API. The minimum of
+  /// several samples ignores interruptions.
+  private boolean measureSha512Faster() {
+    byte[] sample = new byte[BlockLayout.DEFAULT_BLOCK_BYTES];
+    long sha256Nanos = Long.MAX_VALUE;
+    long sha512Nanos = Long.MAX_VALUE;
+    for (int i = 0; i < SPEED_SAMPLES; i++) {
+      sha256Nanos = Math.min(sha256Nanos, nanosToHash("SHA-256", sample));
+      sha512Nanos = Math.min(sha512Nanos, nanosToHash("SHA-512", sample));
+    }
+    return sha512Nanos < sha256Nanos;
+  }
+
+  private long nanosToHash(String algorithm, byte[] sample) {
+    MessageDigest digest = digest(algorithm, 0);
+    long start = System.nanoTime();
+    digest.update(sample);
+    return System.nanoTime() - start;
   }
 
   /// Returns a new digest from the native provider or, until it is loaded, from the JDK.

@@ -10,6 +10,7 @@ import io.skerry.client.internal.storage.EncryptedBlocks;
 import io.skerry.client.internal.storage.HedgedRead;
 import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,10 +25,18 @@ record CiphertextReader(StorageNodeTracker nodes) {
   /// The expected size and ciphertext digest of a chunk or shard.
   record Expected(int blocks, int blockBytes, ByteString digest) {}
 
-  static ByteString digest(List<byte[]> blocks, int blockBytes) {
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
+  static ByteString digest(List<byte[]> blocks, int blockBytes, Algorithm algorithm) {
+    CiphertextDigest.Hasher hasher = algorithm.hasher(blockBytes);
     blocks.forEach(block -> hasher.addBlock(block, 0, block.length));
     return ByteString.copyFrom(hasher.finish().toBytes());
+  }
+
+  static boolean hasDigest(List<byte[]> blocks, int blockBytes, ByteString expected) {
+    return digest(blocks, blockBytes, algorithmOf(expected)).equals(expected);
+  }
+
+  static Algorithm algorithmOf(ByteString digest) {
+    return CiphertextDigest.fromBytes(digest.toByteArray()).algorithm();
   }
 
   /// Reads replicas until one matches the writer's digest. A malicious node can alter blocks while
@@ -57,7 +66,7 @@ record CiphertextReader(StorageNodeTracker nodes) {
       return Optional.empty();
     }
     // Blocks that equal the expected ones share their arrays and need no hashing.
-    if (!read.equals(reusable) && !digest(read, chunk.blockBytes()).equals(chunk.digest())) {
+    if (!read.equals(reusable) && !hasDigest(read, chunk.blockBytes(), chunk.digest())) {
       nodes.markSuspect(members.get(0));
       CorruptionReport.send(members.get(0), nodes);
       failures.add(members.get(0).name() + ": digest mismatch");

@@ -12,6 +12,7 @@ import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.NewShard;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.StripeRow;
@@ -164,7 +165,7 @@ final class ErasureCodingTask {
             new CiphertextReader.Expected(
                 shards.get(i).size(),
                 blockBytes,
-                CiphertextReader.digest(shards.get(i), blockBytes));
+                CiphertextReader.digest(shards.get(i), blockBytes, Algorithm.fastest()));
         if (reader.read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
           throw taskFailure("shard " + i + " cannot be read back (" + failures.get(0) + ')');
         }

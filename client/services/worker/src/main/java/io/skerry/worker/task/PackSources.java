@@ -106,8 +106,7 @@ final class PackSources {
                 ? shards.get(i)
                 : ErasureCodingTask.computeShard(scheme, shards, i, scheme.blocksIn(total, i)));
       }
-      if (CiphertextReader.digest(blocks, task.getBlockBytes())
-          .equals(chunk.getCiphertextDigest())) {
+      if (CiphertextReader.hasDigest(blocks, task.getBlockBytes(), chunk.getCiphertextDigest())) {
         return Optional.of(blocks);
       }
       failures.add("the shards do not match the digest");
@@ -163,7 +162,9 @@ final class PackSources {
     return PackFormat.blocks(entry, idOf(chunk.getChunk()), chunk.getLength(), task.getBlockBytes())
         .filter(
             blocks -> {
-              CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(task.getBlockBytes());
+              CiphertextDigest.Hasher hasher =
+                  CiphertextReader.algorithmOf(chunk.getCiphertextDigest())
+                      .hasher(task.getBlockBytes());
               blocks.forEach(
                   it ->
                       hasher.addBlock(

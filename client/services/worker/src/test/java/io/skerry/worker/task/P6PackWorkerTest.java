@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.PackSource;
 import io.skerry.proto.rpc.PackTask;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.PackFormat;
 import io.skerry.proto.types.PackRange;
 import io.skerry.proto.types.Role;
@@ -66,7 +67,8 @@ class P6PackWorkerTest {
           PackSource.newBuilder()
               .setChunk(message(ChunkId.of(1, 1, i + 1)))
               .setLength(BLOCK_BYTES)
-              .setCiphertextDigest(CiphertextReader.digest(List.of(block), BLOCK_BYTES));
+              .setCiphertextDigest(
+                  CiphertextReader.digest(List.of(block), BLOCK_BYTES, Algorithm.SHA_512));
       for (ChunkId pack : List.of(SOURCE, TARGET)) {
         chunk.addCopies(
             PackMessages.toProto(new PackRange(STORE, pack, original.position(), ENTRY_BYTES)));

@@ -2,6 +2,7 @@ package io.skerry.client.internal.crypto;
 
 import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.NativeCrypto;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,16 @@ public final class ParallelHasher {
   private static final Executor THREADS = newPool();
 
   private final List<Frame> frames = new ArrayList<>();
+  private final Algorithm algorithm;
   private int submitted;
+
+  public ParallelHasher(Algorithm algorithm) {
+    this.algorithm = algorithm;
+  }
+
+  public Algorithm algorithm() {
+    return algorithm;
+  }
 
   private static Executor newPool() {
     int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
@@ -46,7 +56,7 @@ public final class ParallelHasher {
     for (int i = frames.size() - 1; i >= 0; i--) {
       frames.get(i).hash(); // the background threads start at the other end
     }
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
+    CiphertextDigest.Hasher hasher = algorithm.hasher(blockBytes);
     frames.forEach(frame -> frame.addTo(hasher));
     return hasher.finish();
   }
@@ -58,7 +68,7 @@ public final class ParallelHasher {
     submitted = 0;
   }
 
-  private static final class Frame {
+  private final class Frame {
     private byte[] encrypted;
     private final int[] lengths;
     private List<byte[]> hashes = List.of();
@@ -75,7 +85,7 @@ public final class ParallelHasher {
       List<byte[]> computed = new ArrayList<>(lengths.length);
       int position = 0;
       for (int length : lengths) {
-        computed.add(CiphertextDigest.hashBlock(encrypted, position, length));
+        computed.add(algorithm.hashBlock(encrypted, position, length));
         position += length;
       }
       hashes = computed;

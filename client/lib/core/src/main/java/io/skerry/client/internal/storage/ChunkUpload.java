@@ -104,6 +104,7 @@ public final class ChunkUpload {
       ClientCalls.asyncClientStreamingCall(
           nodes.call(first.member(), BulkMethods.write(), options), first);
     } else {
+      header.setSha512(requirements.digest() == CiphertextDigest.Algorithm.SHA_512);
       forwarded.forEach(stream -> header.addForwardTo(stream.member().asTarget()));
       ClientCalls.asyncBidiStreamingCall(
           nodes.call(first.member(), BulkMethods.relay(), options),
@@ -399,6 +400,13 @@ public final class ChunkUpload {
     if (!quorumReached && hasQuorum()) {
       quorumReached = true;
       quorumAtNanos = System.nanoTime();
+      nodes
+          .uplink()
+          .record(
+              members.stream()
+                  .filter(it -> !it.isRelayed() && it.failure().isEmpty())
+                  .map(it -> congestion(it.member()).isCongested())
+                  .toList());
     }
     monitor.notifyAll();
   }

@@ -6,6 +6,7 @@ import io.skerry.client.internal.crypto.ParallelHasher;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
@@ -22,7 +23,7 @@ public final class EncryptedChunk {
   private final List<BlockRun> frames = new ArrayList<>();
   private ChunkCipher cipher;
   private CRC32C chunkCrc = new CRC32C();
-  private final ParallelHasher hasher = new ParallelHasher();
+  private final ParallelHasher hasher = new ParallelHasher(Algorithm.fastest());
   private int blocks;
   private int length;
   private long encryptedBytes;
@@ -135,6 +136,10 @@ public final class EncryptedChunk {
 
   public ChunkSalt salt() {
     return cipher.salt();
+  }
+
+  public Algorithm digestAlgorithm() {
+    return hasher.algorithm();
   }
 
   /// Returns the digest of all blocks. Must be called before [#release].

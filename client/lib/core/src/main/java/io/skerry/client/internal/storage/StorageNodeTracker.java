@@ -35,6 +35,7 @@ public final class StorageNodeTracker {
   private final String rack;
   private final Map<Integer, NodeRecord> records = new ConcurrentHashMap<>();
   private final HedgeBudget hedges = new HedgeBudget();
+  private final UplinkMonitor uplink = new UplinkMonitor(System::nanoTime);
 
   public StorageNodeTracker(ChannelPool channels, String site, String rack) {
     this.channels = channels;
@@ -100,6 +101,10 @@ public final class StorageNodeTracker {
     return record(member).latency.hedgeDelayNanos();
   }
 
+  UplinkMonitor uplink() {
+    return uplink;
+  }
+
   HedgeBudget hedges() {
     return hedges;
   }
@@ -163,13 +168,14 @@ public final class StorageNodeTracker {
     return ranked.stream().map(Ranked::member).toList();
   }
 
-  /// Plans an upload that crosses to each remote site once, where a relay forwards it. Unhealthy
-  /// nodes get direct streams, so that they delay no other replica.
+  /// Plans an upload that crosses to each remote site once, where a relay forwards it. Behind a
+  /// slow uplink, every site counts as remote. Unhealthy nodes get direct streams, so that they
+  /// delay no other replica.
   public List<UploadRoute> routes(List<ChunkReplica> members) {
     List<UploadRoute> routes = new ArrayList<>();
     Map<String, List<ChunkReplica>> remoteBySite = new TreeMap<>();
     for (ChunkReplica member : members) {
-      boolean remote = !site.isEmpty() && !member.site().equals(site);
+      boolean remote = uplink.isSlow() || (!site.isEmpty() && !member.site().equals(site));
       if (remote && isHealthy(member)) {
         remoteBySite.computeIfAbsent(member.site(), any -> new ArrayList<>()).add(member);
       } else {

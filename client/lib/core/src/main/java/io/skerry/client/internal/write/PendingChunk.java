@@ -227,7 +227,10 @@ public final class PendingChunk {
           ChunkUpload.start(
               target,
               context.nodes(),
-              handle.requirements(target).expecting(allocator.lastChunkBytes()),
+              handle
+                  .requirements(target)
+                  .expecting(allocator.lastChunkBytes())
+                  .withDigest(chunk.digestAlgorithm()),
               context.nodes().routes(target.members())));
       sendFrame(chunk.frames().get(0));
     }

@@ -112,7 +112,7 @@ final class ReceiptRenewal {
           var request =
               RenewReceiptRequest.newBuilder()
                   .setCapability(member.proof())
-                  .setWithDigest(!old.getCiphertextDigest().isEmpty());
+                  .setCiphertextDigest(old.getCiphertextDigest());
           responses.put(old, ClientCalls.futureUnaryCall(call, request.build()));
         }
       }

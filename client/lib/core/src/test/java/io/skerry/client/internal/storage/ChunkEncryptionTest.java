@@ -16,6 +16,7 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.CiphertextDigest.Algorithm;
 import io.skerry.proto.types.NativeCrypto;
 import io.skerry.transport.marshal.ArrayPool;
 import java.nio.ByteBuffer;
@@ -62,11 +63,17 @@ final class ChunkEncryptionTest {
 
   @Test
   void digestFormatIsPinned() {
-    ParallelHasher hasher = new ParallelHasher();
+    assertDigest(
+        Algorithm.SHA_256, "3ad027ddd5c48fa2d2229d50054776021269e08c4c595927e5914a5f8f756208");
+    assertDigest(
+        Algorithm.SHA_512, "5e7ae07f76a228905b1d7a4fd58b18a934cfd6dfda64712c45d7d2a8cd2176b1");
+  }
+
+  private static void assertDigest(Algorithm algorithm, String expected) {
+    ParallelHasher hasher = new ParallelHasher(algorithm);
     hasher.add(new byte[] {1, 2, 3, 4}, new int[] {3, 1});
-    assertEquals(
-        "3ad027ddd5c48fa2d2229d50054776021269e08c4c595927e5914a5f8f756209",
-        hasher.digest(4096).toString());
+    assertEquals(expected, hasher.digest(4096).toString());
+    assertEquals(algorithm, hasher.digest(4096).algorithm());
   }
 
   @Test
@@ -90,7 +97,7 @@ final class ChunkEncryptionTest {
   }
 
   private static CiphertextDigest sequentialDigest(EncryptedChunk chunk) {
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(4096);
+    CiphertextDigest.Hasher hasher = chunk.digestAlgorithm().hasher(4096);
     chunk.frames().forEach(frame -> hasher.addBlock(frame.bytes(), frame.offset(), frame.length()));
     return hasher.finish();
   }

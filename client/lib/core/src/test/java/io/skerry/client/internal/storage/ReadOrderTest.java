@@ -70,6 +70,14 @@ final class ReadOrderTest {
   }
 
   @Test
+  void slowUplinkCarriesAChunkOncePerSite() {
+    List<ChunkReplica> members = List.of(SAME_RACK, OTHER_RACK, REMOTE, REMOTE_2);
+    assertEquals(3, nodes.routes(members).size());
+    nodes.uplink().record(List.of(true, true, true));
+    assertEquals(2, nodes.routes(members).size());
+  }
+
+  @Test
   void configuredRackIsTriedFirstThenHedged() throws Exception {
     CreateOptions allReplicas = CreateOptions.defaults().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create("/demo/file", allReplicas)) {
