@@ -25,7 +25,7 @@ def build_image(work, sources, release, base):
     container = buildah("from", "scratch")
     run("cp", "-a", f"{base}/.", buildah("mount", container))
     buildah("commit", "--rm", container, "base")
-    buildah("build", "--pull-never", "--build-arg", "BASE=localhost/base", "-t", "skerry",
+    buildah("build", "--pull-never", "--isolation", "chroot", "--build-arg", "BASE=localhost/base", "-t", "skerry",
             "-f", sources / "Containerfile", release)
     image = json.loads(buildah("inspect", "--type", "image", "skerry"))["OCIv1"]["config"]
     require(re.fullmatch(r"[1-9]\d*:[1-9]\d*", image["User"]), "the image has no numeric non-root user")

@@ -57,8 +57,11 @@ class DistributionTest {
         """
         ./skerry server standalone --port 0 --demo 2>first &
         until grep -s ready first || ! kill -0 $!; do sleep 0.2; done # prints "ready"
+        grep -m 1 standalone.aot /proc/$!/maps
         ./skerry server standalone # fails with "in use"
         head -c 3000000 /dev/urandom >file && ./skerry put file /demo/file
+        SKERRY_JAVA_OPTS=-Xlog:class+load:file=classes ./skerry get /demo/file copy
+        test $(grep -cE 'source: (file|jrt):' classes) -lt 300
         ./skerry dev kill all # prints "killed m1, s1, w1"
         ./skerry ls /demo # fails with "not running"
         ./skerry server standalone --dir .skerry 2>messages &

@@ -1,8 +1,10 @@
 package io.skerry.testkit.distribution;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +26,7 @@ final class Transcript {
   /// Runs the commands in a directory where `./skerry` works, and wipes the local cluster at the
   /// end.
   static void run(Path directory, List<String> commands) throws Exception {
+    buildCaches();
     Files.createSymbolicLink(directory.resolve("skerry"), REPOSITORY.resolve("skerry"));
     StringBuilder script =
         new StringBuilder("trap 'kill $(jobs -p); ./skerry sync stop; ./skerry dev wipe' EXIT\n");
@@ -40,6 +43,7 @@ final class Transcript {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("shell.out").toFile());
     builder.environment().put("SKERRY_NO_BUILD", "1");
+    builder.environment().put("SKERRY_WARM", "0");
     builder.environment().put("SKERRY_DIR", directory.resolve(".skerry").toString());
     builder.environment().put("SKERRY_CONFIG", directory.resolve("config.yaml").toString());
     builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
@@ -53,6 +57,14 @@ final class Transcript {
     for (int i = 0; i < commands.size(); i++) {
       check(commands.get(i), directory.resolve(i + ".out"), directory.resolve(i + ".ok"));
     }
+  }
+
+  /// Builds the startup caches of the CLI and the standalone server, once for each build.
+  private static void buildCaches() throws Exception {
+    Path script = REPOSITORY.resolve("deploy/target/skerry/bin/warm");
+    Process warm = new ProcessBuilder(script.toString(), "cli").redirectErrorStream(true).start();
+    String output = new String(warm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, warm.waitFor(), output);
   }
 
   private static void check(String command, Path outputFile, Path okFile) throws IOException {

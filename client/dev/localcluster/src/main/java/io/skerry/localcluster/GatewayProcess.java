@@ -61,6 +61,7 @@ public record GatewayProcess(LocalLayout layout) {
     ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command));
     // The user's own variables could select another cluster.
     program.environment().keySet().removeIf(name -> name.startsWith("SKERRY_"));
+    program.environment().put("SKERRY_WARM", "0"); // left to the calling command
     program.environment().put("SKERRY_DIR", layout.dir().toString());
     program.environment().put("SKERRY_JAVA", System.getProperty("java.home"));
     pid().write(ServerProcess.spawn(program, dir, log()).pid());

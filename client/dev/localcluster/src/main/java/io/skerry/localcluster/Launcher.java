@@ -12,6 +12,9 @@ public interface Launcher extends LocalLayout.Initializer {
   /// Returns the command and environment of a server that reads the file `config`.
   ProcessBuilder server(LocalNode node, Path config);
 
+  /// Returns whether servers leave the caller's process group, so that its signals miss them.
+  boolean detachesServers();
+
   /// Returns how the user invokes the CLI, for messages.
   String command();
 

@@ -30,7 +30,8 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     if (node.embedded()) {
       new StandaloneProcess(layout).start(launcher);
     } else if (!isAlive()) {
-      start(detached(launcher.server(node, layout.config(node))));
+      ProcessBuilder program = launcher.server(node, layout.config(node));
+      start(launcher.detachesServers() ? detached(program) : program);
     }
   }
 

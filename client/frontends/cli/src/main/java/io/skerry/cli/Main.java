@@ -18,10 +18,6 @@ public final class Main {
     haltOnHeapExhaustion(context.terminal());
     int exitCode = new CommandLineRunner(context).run(arguments);
     context.terminal().flush();
-    if (Boolean.getBoolean("skerry.training")) {
-      // The JVM writes the AOT cache only on a normal exit.
-      System.exit(exitCode);
-    }
     // Output is flushed, so skip the libraries' shutdown hooks, which take about 100 ms.
     Runtime.getRuntime().halt(exitCode);
   }

@@ -68,7 +68,6 @@ public final class DevStart extends Subcommand {
     boolean s3 =
         context().variable("SKERRY_NO_S3").isEmpty()
             && new GatewayProcess(cluster.layout()).start(new ShellLauncher(context()));
-    AotTrainingLauncher.start(context(), cluster.layout().dir());
     printLine("");
     new StatusText(cluster).print(terminal());
     printLine("");

@@ -12,8 +12,8 @@ import java.util.List;
 
 /// Launches the servers of the CLI's distribution and prints progress to the terminal.
 public record ShellLauncher(CommandContext context) implements Launcher {
-  /// Environment variable naming the directory in which servers write their AOT caches on exit.
-  static final String RECORD = "SKERRY_RECORD";
+  /// Set by `bin/warm` to the directory in which servers write their AOT caches on exit.
+  private static final String RECORD = "SKERRY_RECORD";
 
   private static final int INIT_SECONDS = 60;
 
@@ -41,6 +41,11 @@ public record ShellLauncher(CommandContext context) implements Launcher {
     process.environment().putIfAbsent("_JAVA_SR_SIGNUM", "40");
     HugePages.detect().configure(node.role(), process.environment());
     return process;
+  }
+
+  @Override
+  public boolean detachesServers() {
+    return context.variable(RECORD).isEmpty();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.skerry.cli.quickstart;
 
-import io.skerry.cli.dev.AotTrainingLauncher;
 import io.skerry.cli.dev.DirectoryOption;
 import io.skerry.cli.dev.ShellLauncher;
 import io.skerry.cli.dev.StatusText;
@@ -86,7 +85,6 @@ public final class QuickstartCommand extends Subcommand {
     printLine("");
     terminal()
         .step("quickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
-    AotTrainingLauncher.start(context(), dir);
     return ExitCode.DONE;
   }
 

@@ -6,7 +6,6 @@ import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -19,6 +18,9 @@ import java.util.stream.Stream;
 public record ServerJvm(Path distribution, ProcessEnvironment environment) {
   /// Environment variable with additional JVM options.
   public static final String OPTIONS = "SKERRY_SERVER_OPTS";
+
+  /// Environment variable that `bin/skerry` sets to the directory with current AOT caches.
+  static final String CACHES = "SKERRY_CACHES";
 
   private static final String DEFAULT_HEAP = "512m";
   private static final List<String> FLAGS =
@@ -90,10 +92,11 @@ public record ServerJvm(Path distribution, ProcessEnvironment environment) {
     if (!hasOption(userOptions, COMPILER_OPTION) && !generatesKeys) {
       options.addAll(role == ServerRole.WORKER ? CIPHERS_FIRST : QUICK_COMPILER);
     }
-    Path cache = cache(role);
-    if (isCacheCurrent(cache, libraries().resolve(role.label()))) {
-      options.addAll(List.of("-XX:AOTCache=" + cache, NO_AOT_LOGGING));
-    }
+    environment
+        .variable(CACHES)
+        .map(dir -> Path.of(dir, role.label() + ".aot"))
+        .filter(Files::isReadable)
+        .ifPresent(cache -> options.addAll(List.of("-XX:AOTCache=" + cache, NO_AOT_LOGGING)));
     return command(role, options, arguments);
   }
 
@@ -102,22 +105,6 @@ public record ServerJvm(Path distribution, ProcessEnvironment environment) {
     List<String> options = new ArrayList<>(EAGER_COMPILER);
     options.add("-XX:AOTCacheOutput=" + cache);
     return command(role, options, arguments);
-  }
-
-  /// Returns whether the cache is newer than the installed jars. The JVM's own check compares only
-  /// sizes and modification times, which can be identical across builds of one version.
-  private static boolean isCacheCurrent(Path cache, Path jars) {
-    try {
-      FileTime installedAt = (FileTime) Files.getAttribute(jars, "unix:ctime");
-      return Files.isReadable(cache) && Files.getLastModifiedTime(cache).compareTo(installedAt) > 0;
-    } catch (IOException | UnsupportedOperationException e) {
-      return false;
-    }
-  }
-
-  /// Returns the path of a role's AOT cache.
-  public Path cache(ServerRole role) {
-    return libraries().resolve(role.label() + ".aot");
   }
 
   /// Returns the user's JVM options, which override the defaults here.

@@ -11,9 +11,6 @@ import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,32 +46,21 @@ final class ServerJvmTest {
   }
 
   @Test
-  void cacheNewerThanTheJarsIsUsed() throws IOException {
-    Files.writeString(cache, "cache");
-    Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(5)));
-    assertTrue(command().contains("-XX:AOTCache=" + cache));
-  }
+  void onlyCacheThatLauncherFoundIsUsed() throws IOException {
+    assertFalse(usesCache(withCaches().command(ServerRole.STORAGE, List.of())));
 
-  @Test
-  void cacheOlderThanTheJarsIsNotUsed() throws IOException {
     Files.writeString(cache, "cache");
-    Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(-5)));
-    // Extracting an archive restores old mtimes, so only the extraction time is reliable.
-    Files.setLastModifiedTime(jars, FileTime.from(Instant.EPOCH));
-    assertFalse(usesCache(command()));
-  }
 
-  @Test
-  void cacheOptionIsOmittedWithoutCache() {
     assertFalse(usesCache(command()));
+    assertTrue(
+        withCaches().command(ServerRole.STORAGE, List.of()).contains("-XX:AOTCache=" + cache));
   }
 
   @Test
   void trainingWritesNewCacheAndIgnoresExistingOne() throws IOException {
     Files.writeString(cache, "cache");
-    Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(5)));
     Path output = home.resolve("made.aot");
-    List<String> command = jvm(Map.of()).trainingCommand(ServerRole.STORAGE, output, List.of());
+    List<String> command = withCaches().trainingCommand(ServerRole.STORAGE, output, List.of());
     assertTrue(command.contains("-XX:AOTCacheOutput=" + output));
     assertFalse(usesCache(command));
   }
@@ -127,7 +113,7 @@ final class ServerJvmTest {
     return command.stream().anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
   }
 
-  private static FileTime fromNow(Duration offset) {
-    return FileTime.from(Instant.now().plus(offset));
+  private ServerJvm withCaches() {
+    return jvm(Map.of(ServerJvm.CACHES, home.resolve("lib").toString()));
   }
 }
