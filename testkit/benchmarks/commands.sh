@@ -1,5 +1,5 @@
 #!/bin/bash
-# Usage: commands.sh [OTHER_SKERRY_DISTRIBUTION]
+# Usage: commands.sh [BASELINE_DISTRIBUTION]
 #
 # Times whole commands: uploading a tree, and uploading and downloading a file of random bytes. Starts new clusters with
 # three replicas, alternates between them, verifies all contents, and prints medians and ranges. Round 0 runs on cold
@@ -16,18 +16,18 @@ ROOT="$(cd "$PEERS_HOME/../.." && pwd)"; D="$PEERS_WORK/commands"; R="$PEERS_WOR
 : "${ROUNDS:=5}" "${SIZE_MIB:=512}" "${WEED:=weed}" "${SKERRY_DISTRIBUTION:=$ROOT/deploy/target/skerry}"
 [[ $# -le 1 && $1 != -* && $ROUNDS =~ ^[1-9][0-9]*$ && $SIZE_MIB =~ ^[1-9][0-9]*$ ]] || usage
 declare -A LAUNCHER=([skerry]="$SKERRY_DISTRIBUTION/bin/skerry")
-[ -z "$1" ] || LAUNCHER[other]="$1/bin/skerry"
-SYSTEMS=(skerry ${1:+other} seaweedfs)
+[ -z "$1" ] || LAUNCHER[baseline]="$1/bin/skerry"
+SYSTEMS=(skerry ${1:+baseline} seaweedfs)
 SEAWEEDFS="$PEERS_HOME/seaweedfs/seaweedfs.sh"; FILER=$("$SEAWEEDFS" uri)
 unset SKERRY_CLUSTER SKERRY_AS
-export no_proxy=127.0.0.1
+export no_proxy=127.0.0.1 SKERRY_WARM=0
 
 fail() { echo "commands.sh: $*" >&2; exit 2; }
 quietly() { "$@" >"$D/output" 2>&1 9>&- || { tail "$D/output" >&2; fail "failed: $*"; }; }
 skerry() { SKERRY_NO_S3=1 SKERRY_DIR="$D/$system" "${LAUNCHER[$system]}" "$@"; }
 start() {
   for system in "${!LAUNCHER[@]}"; do
-    [ "$WARM" = 0 ] || quietly skerry warm
+    [ "$WARM" = 0 ] || quietly build_caches "${LAUNCHER[$system]%/bin/skerry}"
     quietly skerry dev start --metadata 3 --storage 3 --worker 0
     skerry dev status --json | grep -oP '"pid" *: *\K\d+' >"$D/$system.pids" || fail "$system has no servers"
   done
@@ -66,6 +66,7 @@ run_seaweedfs() {
   quietly curl -fgsS --fail-early --create-dirs -K "$D/urls"
 }
 report() {
+  print_machine
   echo "| workload | system | seconds | client CPU s | server CPU s | client peak RSS, MiB | seconds, cold |"
   echo "|---|---|---|---|---|---|---|"
   for workload in put-tree put get; do

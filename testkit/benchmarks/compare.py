@@ -5,6 +5,7 @@ import contextlib
 import hashlib
 import importlib.util
 import json
+import math
 import os
 import re
 import shutil
@@ -14,15 +15,17 @@ from pathlib import Path
 from typing import NamedTuple
 
 from comparison import cpu, page, tools
-from comparison.clusters import MooseFs, SeaweedFs, Skerry
+from comparison.clusters import Baseline, Skerry
 from comparison.systems import SYSTEMS, Client
-from harness import MIB, REPOSITORY, SKERRY, WORK, isolated, positive, progress, run
+from harness import (MIB, REPOSITORY, SKERRY, WITHOUT_SHA, WORK, add_baseline_option, build_caches, describe_machine,
+                     isolated, positive, progress, run)
 
 GIT = "git", "-C", REPOSITORY
 CHECKPOINT = WORK / "compare-checkpoint.json"
+RESULTS = page.RESULTS_WITHOUT_SHA if WITHOUT_SHA else page.RESULTS
 SETTINGS = (
     ("rounds", 3, "measured rounds"),
-    ("warm_up", 4, "unmeasured passes for systems that run on a JVM; the others get one"),
+    ("warm_up", 60, "seconds after which the warm-up of one workload ends although the JIT compiler is still busy"),
     ("mib", 512, "size of the sequential file"),
     ("seconds", 4, "duration of each small-file workload; the idle period is five times as long"),
     ("tree", ".", "directory of this repository to untar"),
@@ -32,6 +35,7 @@ SETTINGS = (
 
 class Context(NamedTuple):
     distribution: Path
+    baseline: Path | None
     scratch: Path
 
 
@@ -40,8 +44,11 @@ def parse_options():
     parser.add_argument("--distribution", type=Path, default=SKERRY.parents[1], metavar="DIR", help="Skerry's build")
     parser.add_argument("--output", type=Path, default=REPOSITORY / "docs", metavar="DIR",
                         help="directory for the page, the chart and the raw results")
-    parser.add_argument("--systems", nargs="+", choices=SYSTEMS, default=list(SYSTEMS), metavar="NAME",
-                        help="measure only these, and keep the results of the others")
+    parser.add_argument("--systems", nargs="+", choices=SYSTEMS, metavar="NAME",
+                        help="measure only these, and keep the results of the others: %(choices)s")
+    parser.add_argument("--workloads", nargs="+", choices=page.WORKLOADS, default=list(page.WORKLOADS), metavar="NAME",
+                        help="measure only these")
+    add_baseline_option(parser)
     parser.add_argument("--render", action="store_true", help="only regenerate the page from the raw results")
     parser.add_argument("--restart", action="store_true", help="discard an interrupted run instead of resuming it")
     parser.add_argument("--no-warm", action="store_true", help="skip skerry warm")
@@ -50,7 +57,14 @@ def parse_options():
         parser.add_argument("--" + name.replace("_", "-"), type=kind, default=default, metavar=metavar, help=meaning)
     options = parser.parse_args()
     options.distribution = options.distribution.resolve()
-    options.systems = [name for name in SYSTEMS if name in options.systems]
+    options.workloads = [name for name in page.WORKLOADS if name in options.workloads]
+    available = [name for name, system in SYSTEMS.items() if options.baseline or system.cluster is not Baseline]
+    if missing := set(options.systems or ()) - set(available):
+        parser.error(f"{', '.join(sorted(missing))}: needs --baseline")
+    options.systems = [name for name in available if name in (options.systems or available)
+                       and set(SYSTEMS[name].workloads) & set(options.workloads)]
+    if not options.systems:
+        parser.error("none of these systems runs any of these workloads")
     return options
 
 
@@ -68,26 +82,22 @@ def save(path, results):
     path.with_suffix(".new").replace(path)
 
 
-def describe_machine():
-    model = re.search(r"Model name:\s*(.*)", run("env", "LC_ALL=C", "lscpu"))[1]
-    gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
-    return f"{len(os.sched_getaffinity(0))} cores ({model}) and {gib:.0f} GiB of memory"
-
-
 def initial_results(options):
     """Returns the interrupted run, or else the published results of the systems that will not be measured."""
-    settings = {name: getattr(options, name) for name, _, _ in SETTINGS} | dict(machine=describe_machine())
-    jars = b"".join(jar.read_bytes() for jar in sorted(options.distribution.glob("lib/*/skerry-*.jar")))
+    settings = {name: getattr(options, name) for name, _, _ in SETTINGS}
+    settings |= dict(workloads=options.workloads, machine=describe_machine())
+    jars = b"".join(jar.read_bytes() for build in filter(None, (options.distribution, options.baseline))
+                    for jar in sorted(build.glob("lib/*/skerry-*.jar")))
     plan = dict(systems=options.systems, build=hashlib.sha256(jars).hexdigest(), output=str(options.output.resolve()))
     if CHECKPOINT.exists() and not options.restart:
         results = load(CHECKPOINT)
         before = results["settings"] | results["plan"]
-        if changed := {key: before[key] for key, value in (settings | plan).items() if before[key] != value}:
+        if changed := {key: before.get(key) for key, value in (settings | plan).items() if before.get(key) != value}:
             sys.exit(f"the interrupted run used {changed}; repeat its options, or discard it with --restart")
         progress("resuming the interrupted run")
         return results
     results = dict(settings=settings, commit=run(*GIT, "rev-parse", "--short", "HEAD").strip(), systems={})
-    published = options.output / page.RESULTS
+    published = options.output / RESULTS
     if published.exists() and load(published)["systems"].keys() - set(options.systems):
         results = load(published)
         if results["settings"] != settings:
@@ -97,25 +107,26 @@ def initial_results(options):
     return results | dict(plan=plan)
 
 
-def warm_up_passes(name, options):
-    compiles = SYSTEMS[name].cluster not in (SeaweedFs, MooseFs) and name != "skerry-mount-wan"
-    return options.warm_up if compiles else 1
+def max_warm_up_writes(options, scratch):
+    """Returns how many sequential files each system may write during its warm-up before the disk would be full."""
+    # HDFS frees deleted files at once. The other systems may keep them for the whole run.
+    keeping = [SYSTEMS[name] for name in options.systems if not name.startswith("hdfs")
+               and {"write", "read"} & set(SYSTEMS[name].workloads) & set(options.workloads)]
+    needed_mib = 3 * (1 + len(keeping) * (options.rounds + 1)) * options.mib + 4096
+    spare_mib = shutil.disk_usage(scratch).free // MIB - needed_mib
+    if spare_mib < 0:
+        sys.exit(f"{WORK} needs {needed_mib / 1024:.0f} GiB of free space; set PEERS_WORK or lower --mib")
+    return spare_mib // (3 * options.mib * max(1, sum(system.runs_on_jvm() for system in keeping)))
 
 
 def prepare(options, results, scratch):
-    # HDFS frees deleted files at once. The other systems may keep them for the whole run.
-    files = 1 + sum(options.rounds + warm_up_passes(name, options) for name in options.systems
-                    if "write" in SYSTEMS[name].workloads and not name.startswith("hdfs"))
-    needed_mib = 3 * files * options.mib + 4096
-    if shutil.disk_usage(scratch).free < needed_mib * MIB:
-        sys.exit(f"{WORK} needs {needed_mib / 1024:.0f} GiB of free space; set PEERS_WORK or lower --mib")
     for name, tree in ("untar", options.tree), ("untar-wan", options.wan_tree):
         run(*GIT, "archive", "-o", scratch / f"{name}.tar", results["commit"], tree)
         run("tar", "xf", scratch / f"{name}.tar", "-C", scratch, "--one-top-level")
-    os.environ.update(XDG_STATE_HOME=str(scratch), SKERRY_JAVA=str(tools.jdk(options.distribution).parent))
-    if not options.no_warm and any(SYSTEMS[name].cluster is Skerry for name in options.systems):
-        progress("building Skerry's startup caches")
-        run(options.distribution / "bin/skerry", "warm")
+    os.environ["SKERRY_JAVA"] = str(tools.jdk(options.distribution).parent)
+    for cluster, distribution in (Skerry, options.distribution), (Baseline, options.baseline):
+        if not options.no_warm and any(SYSTEMS[name].cluster is cluster for name in options.systems):
+            build_caches(distribution)
 
 
 def start_clients(stack, context, names, results):
@@ -132,29 +143,57 @@ def start_clients(stack, context, names, results):
     return clients
 
 
+def run_workload(title, client, workload):
+    sample = client.run_workload(workload)
+    progress(f"{title}: {client.name}: {page.describe(workload, sample)}, JIT {cpu.jit_share(sample):.0%}")
+    return sample
+
+
 def run_workloads(title, client):
-    samples = {}
-    for workload, sample in client.run_workloads():
-        progress(f"{title}: {client.name}: {page.describe(workload, sample)}")
-        samples[workload] = sample
+    samples = {workload: run_workload(title, client, workload) for workload in client.workloads if workload != "idle"}
+    client.forget_files()
     return samples
+
+
+def warm_up(client, workload, seconds, max_passes):
+    """Repeats a workload until the JIT's share is small in two consecutive passes, or until a limit is reached."""
+    deadline, shares = time.monotonic() + seconds, []
+
+    def is_warm():
+        return len(shares) >= 2 and max(shares[-2:]) < page.MAX_JIT_SHARE
+
+    while not is_warm() and time.monotonic() < deadline and len(shares) < max_passes:
+        shares.append(cpu.jit_share(run_workload(f"warm-up {len(shares) + 1}", client, workload)))
+    if not is_warm():
+        progress(f"{client.name}: the warm-up of {workload} has reached its limit")
+    return dict(passes=len(shares), capped=not is_warm())
+
+
+def run_cold_and_warm_up(client, seconds, max_writes):
+    cold, warm_ups = run_workloads("cold", client), {}
+    if client.system.runs_on_jvm():
+        client.warming_up = True
+        for workload in cold:
+            warm_ups[workload] = warm_up(client, workload, seconds, max_writes if workload == "write" else math.inf)
+        client.forget_files()
+        client.warming_up = False
+    return dict(cold=cold, warm_up=warm_ups)
 
 
 def measure_idle(clients, seconds):
+    clients = [client for client in clients if "idle" in client.workloads]
+    if not clients:
+        return {}
     time.sleep(2 * seconds)
     with contextlib.ExitStack() as stack:
-        samples = {client.name: dict(idle=stack.enter_context(cpu.measure(client.cluster.pids)))
-                   for client in clients if "idle" in client.system.workloads}
-        time.sleep(5 * seconds if samples else 0)
+        samples = {client.name: dict(idle=stack.enter_context(cpu.measure(client.cluster.pids))) for client in clients}
+        time.sleep(5 * seconds)
     return samples
 
 
-def run_rounds(clients, options, results):
+def run_rounds(clients, options, results, max_writes):
     for client in clients:
-        passes = warm_up_passes(client.name, options)
-        for number in range(passes):
-            run_workloads(f"warm-up {number + 1}/{passes}", client)
-        client.warming_up = False
+        results["systems"][client.name] |= run_cold_and_warm_up(client, options.warm_up, max_writes)
     for number in range(options.rounds):
         title = f"round {number + 1}/{options.rounds}"
         first = number * len(clients) // options.rounds
@@ -162,7 +201,6 @@ def run_rounds(clients, options, results):
                    if len(results["systems"][client.name]["rounds"]) == number]
         if not pending:
             continue
-        progress(f"{title}: idle")
         idle = measure_idle(pending, options.seconds)
         for client in pending:
             results["systems"][client.name]["rounds"].append(run_workloads(title, client) | idle.get(client.name, {}))
@@ -179,12 +217,15 @@ def measure(options):
         SYSTEMS[name].cluster.install()
     with isolated(("git", "curl", "nsenter", "fusermount3"), warm=False) as (stack, scratch):
         results = initial_results(options)
+        max_writes = max_warm_up_writes(options, scratch)
         prepare(options, results, scratch)
         names = [name for name in options.systems if len(results["systems"][name]["rounds"]) < options.rounds]
-        run_rounds(start_clients(stack, Context(options.distribution, scratch), names, results), options, results)
+        clients = start_clients(stack, Context(options.distribution, options.baseline, scratch), names, results)
+        run_rounds(clients, options, results, max_writes)
         del results["plan"]
-        save(options.output / page.RESULTS, results)
+        save(options.output / RESULTS, results)
         CHECKPOINT.unlink()
+        print(page.conditions(results, RESULTS), *page.results_table(results), sep="\n\n")
 
 
 def main():
@@ -193,7 +234,9 @@ def main():
         sys.exit("the chart needs Matplotlib; install it with: apt-get install python3-matplotlib")
     if not options.render:
         measure(options)
-    progress(f"wrote {page.render(load(options.output / page.RESULTS), options.output)}")
+    normal, masked = options.output / page.RESULTS, options.output / page.RESULTS_WITHOUT_SHA
+    if normal.exists() or options.render:
+        progress(f"wrote {page.render(load(normal), load(masked) if masked.exists() else None, options.output)}")
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ CHECK_HELPERS = REPOSITORY / "testkit/checks/lib"
 SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", REPOSITORY / "deploy/target/skerry"), "bin/skerry")
 WORK = Path(os.environ.get("PEERS_WORK", Path(tempfile.gettempdir(), "peers-data"))).resolve()
 LOCK = os.environ.get("PEERS_LOCK", Path(tempfile.gettempdir(), "bench.lock"))
+WITHOUT_SHA = "PEERS_WITHOUT_SHA" in os.environ
 TIMEOUT = 900
 MIB = 1 << 20
 results = defaultdict(list)
@@ -31,6 +32,18 @@ def run(*command):
     if result.returncode != 0:
         sys.exit(f"failed: {' '.join(map(str, command))}\n{(result.stdout + result.stderr)[-2000:]}")
     return result.stdout
+
+
+def describe_machine():
+    return run(BENCHMARKS / "describe-machine").strip()
+
+
+def build_caches(distribution):
+    """Gives a distribution the startup caches that an installed package has."""
+    # Builds without bin/warm train even if their caches exist.
+    if (distribution / "bin/warm").exists() or not (distribution / "lib/worker.aot").exists():
+        progress(f"building the startup caches of {distribution}")
+        run(distribution / "bin/skerry", "warm")
 
 
 def log_of(name):
@@ -64,6 +77,15 @@ def wait_for(description, condition, interval=0.1):
         if time.monotonic() > deadline:
             sys.exit(f"timed out waiting for {description}")
         time.sleep(interval)
+
+
+@contextlib.contextmanager
+def distant_site(name, round_trip_millis, ports, reverse=False):
+    """Yields the prefix that runs a command at a distant site. The ports are that site's, or with reverse ours."""
+    arguments = *["--reverse"] * reverse, str(round_trip_millis), *map(str, ports)
+    with spawn(name, sys.executable, CHECK_HELPERS / "wan-link.py", *arguments) as link:
+        wait_for(name, lambda: "ready" in log_of(name).read_text())
+        yield "nsenter", "--net", f"--target={link.pid}"
 
 
 def progress(message):
@@ -110,19 +132,32 @@ def positive(text):
     return int(text)
 
 
-def parse_options(description, sections, systems, numbers):
+def distribution(text):
+    if not Path(text, "bin/skerry").exists():
+        raise argparse.ArgumentTypeError(f"{text} is not a Skerry distribution")
+    return Path(text).resolve()
+
+
+def add_baseline_option(parser):
+    parser.add_argument("--baseline", type=distribution, metavar="DIR", help="another Skerry distribution to measure")
+
+
+def parse_options(description, sections, systems, numbers, baseline=False):
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     for name, choices in ("sections", sections), ("systems", systems):
         parser.add_argument("--" + name, nargs="+", choices=choices, default=choices, help=f"the {name} to run")
     for name, default, meaning in numbers:
         parser.add_argument("--" + name, type=positive, default=default, metavar="N", help=meaning)
     parser.add_argument("--no-warm", action="store_true", help="skip skerry warm")
+    if baseline:
+        add_baseline_option(parser)
     return parser.parse_args()
 
 
 def report():
     if not results:
         return
+    print(f"Measured with {describe_machine()}.\n")
     print("| measurement | system | median | range | samples |\n|---|---|---|---|---|")
     for (metric, system), values in sorted(results.items()):
         print(f"| {metric} | {system} | {statistics.median(values):.2f} | {min(values):.2f} to {max(values):.2f} "
@@ -150,8 +185,10 @@ def isolated(programs, warm):
             os.environ.pop(variable, None)
         os.environ["SKERRY_DIR"] = str(scratch / "server")
         os.environ["SKERRY_NO_S3"] = "1"
+        os.environ["SKERRY_WARM"] = "0"  # no training during a measurement
+        os.environ["XDG_STATE_HOME"] = str(scratch / "state")
         if warm:
-            run(SKERRY, "warm")
+            build_caches(SKERRY.parents[1])
         stack.callback(report)
         try:
             yield stack, scratch

@@ -16,8 +16,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
-from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, memory_mib,
-                     parse_options, record, run, sizes, spawn, wait_for)
+from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, distant_site, generate_tree, generated_path, isolated, log_of,
+                     memory_mib, parse_options, record, run, sizes, spawn, wait_for)
 
 WEED = os.environ.get("WEED", "weed")
 numbers = itertools.count()
@@ -261,9 +261,7 @@ systems = [dict(skerry=Skerry, seaweedfs=SeaweedFs)[name] for name in dict.fromk
 programs = ["nsenter", *(SKERRY if it is Skerry else WEED for it in systems)]
 with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (servers, scratch):
     ports = [str(port) for it in systems for port in it.distant_ports]
-    link = spawn("link", sys.executable, CHECK_HELPERS / "wan-link.py", str(options.millis), *ports)
-    enter = dict(a=(), b=("nsenter", "--net", f"--target={servers.enter_context(link).pid}"))
-    wait_for("the link", lambda: "ready" in log_of("link").read_text())
+    enter = dict(a=(), b=servers.enter_context(distant_site("link", options.millis, ports)))
     for each in systems:
         each.start_servers(servers)
     for section_name in dict.fromkeys(options.sections):

@@ -5,6 +5,7 @@ Runs as root in a network namespace that has only a loopback interface. See READ
 """
 import contextlib
 import copy
+import functools
 import http.client
 import json
 import os
@@ -16,8 +17,10 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, measure,
-                     memory_mib, parse_options, record, run, sizes, spawn, wait_for)
+from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, build_caches, distant_site, generate_tree, generated_path,
+                     isolated, log_of, measure, memory_mib, parse_options, record, run, sizes, spawn, wait_for)
+
+SERVER_PORTS = dict(skerry=9400, baseline=9500)
 
 
 def loopback_mib():
@@ -29,11 +32,18 @@ def cpu_seconds(process):
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
+def launcher(build):
+    program = options.baseline / "bin/skerry" if build == "baseline" else SKERRY
+    return "env", f"SKERRY_DIR={scratch}/server-{build}", f"XDG_STATE_HOME={scratch}/state-{build}", program
+
+
 class Pair(contextlib.ExitStack):
     """Two new folders, a and b, whose files are in data/. Leaving the context verifies and removes them."""
 
-    def __init__(self):
+    def __init__(self, distant=()):
+        """distant is the command prefix for one end of the connections: Skerry's clients, or a peer's folder b."""
         super().__init__()
+        self.distant = distant
         self.home = Path(tempfile.mkdtemp(dir=scratch))
         self.callback(shutil.rmtree, self.home)
         self.a, self.b = self.folders = self.home / "a", self.home / "b"
@@ -64,10 +74,11 @@ class Pair(contextlib.ExitStack):
 
 
 class Skerry(Pair):
-    name = "skerry"
+    name = build = "skerry"
 
     def command(self, folder):
-        return SKERRY, "sync", "--json", "--device", folder.name, folder, f"/demo/{self.home.name}"
+        return (*self.distant, *launcher(self.build), "sync", "--json", "--device", folder.name, folder,
+                f"/demo/{self.home.name}")
 
     def sync(self, folder=None):
         return json.loads(run(*self.command(folder or self.a)))
@@ -82,7 +93,7 @@ class Skerry(Pair):
 
     def watch(self):
         for folder in self.folders:
-            name = f"skerry-{folder.name}"
+            name = f"{self.build}-{folder.name}"
             self.watchers.append(self.enter_context(spawn(name, *self.command(folder), "--watch")))
             wait_for(name, lambda: "bytesUploaded" in log_of(name).read_text())
 
@@ -93,12 +104,20 @@ class WatchingSkerry(Skerry):
     propagate = Pair.propagate
 
 
+class Baseline(Skerry):
+    name = build = "baseline"
+
+
+class WatchingBaseline(WatchingSkerry):
+    name, build = "baseline --watch", "baseline"
+
+
 class Unison(Pair):
     name = "unison"
 
     def start(self):
-        self.enter_context(spawn("unison", "unison", "-socket", "23000", "-listen", "127.0.0.1"))
-        wait_for("unison", lambda: run("ss", "-Hltn", "sport = 23000"))
+        self.enter_context(spawn("unison", *self.distant, "unison", "-socket", "23000", "-listen", "127.0.0.1"))
+        wait_for("unison", lambda: run(*self.distant, "ss", "-Hltn", "sport = 23000"))
         self.sync()
 
     def sync(self):
@@ -125,7 +144,7 @@ class Syncthing(Pair):
             self.configure(side, home / "config.xml")
             # STMONITORED omits the supervising parent process.
             command = "env", "STMONITORED=yes", "syncthing", "serve", "--home", home, "--no-upgrade", "--no-restart"
-            self.watchers.append(self.enter_context(spawn(f"syncthing-{side}", *command)))
+            self.watchers.append(self.enter_context(spawn(f"syncthing-{side}", *self.distant * side, *command)))
             wait_for("syncthing", lambda: self.request(side, "GET", "system/ping"))
         for _ in range(3):  # it is also idle between two batches of index updates
             time.sleep(0.5)
@@ -189,27 +208,65 @@ def measure_idle(pair, count):
         record(f"watching {count} files, peak RSS MiB", pair, memory_mib(process, "VmHWM"))
 
 
-def first():
+@functools.cache
+def real_tree():
     tree = scratch / "real"
-    size = run(sys.executable, CHECK_HELPERS / "real-files.py", str(options.files), tree).strip()
+    return tree, run(sys.executable, CHECK_HELPERS / "real-files.py", str(options.files), tree).strip()
+
+
+def first_sync(pair, title):
+    tree, size = real_tree()
     files = sizes(tree)
+    with pair:
+        run("cp", "-a", tree, pair.home / "new")
+        pair.start()
+        os.sync()
+        with measure(f"{title}, {size}, s", pair):
+            (pair.home / "new").rename(pair.a / "data")
+            if type(pair) not in (Skerry, Baseline):
+                pair.propagate(files)
+                return
+            for folder, way in zip(pair.folders, ("upload", "download")):
+                with measure(f"{title}, {way} alone, s", pair):
+                    pair.sync(folder)
+
+
+def first():
+    for system in selected(Skerry, Baseline):
+        first_sync(system(), "first sync, cold server")
     for _ in range(options.rounds):
-        for system in selected(Skerry, Syncthing, WatchingSkerry, Unison):
-            with system() as pair:
-                run("cp", "-a", tree, pair.home / "new")
-                pair.start()
-                os.sync()
-                with measure(f"first sync, {size}, s", pair):
-                    (pair.home / "new").rename(pair.a / "data")
-                    pair.propagate(files)
+        for system in selected(Skerry, Baseline, Syncthing, WatchingSkerry, WatchingBaseline, Unison):
+            first_sync(system(), "first sync")
+
+
+def wan():
+    ports = [port + offset for port in SERVER_PORTS.values() for offset in (0, 10)]
+    with (distant_site("client-link", options.millis, ports, reverse=True) as clients,
+          distant_site("peer-link", options.millis, (22001, 8385, 23000)) as peer):
+        for _ in range(options.rounds):
+            for system in selected(Skerry, Baseline, Syncthing, Unison):
+                pair = system(clients if issubclass(system, Skerry) else peer)
+                first_sync(pair, f"first sync at {options.millis} ms")
+
+
+def memory():
+    count = options.large_files
+    for system in selected(Skerry, Baseline):
+        with system() as pair:
+            generate_tree(scratch, count).rename(pair.a / "data")
+            for folder, way in zip(pair.folders, ("upload", "download")):
+                title, peak = f"{way} of {count} new files", pair.home / "peak"
+                with measure(f"{title}, s", pair):
+                    run("time", "-f", "%M", "-o", peak, *pair.command(folder))
+                record(f"{title}, peak RSS MiB", pair, int(peak.read_text()) / 1024)
 
 
 def latency():
     tree = generate_tree(scratch, 100)
-    for system in selected(Skerry, Syncthing):
+    for system in selected(Skerry, Baseline, Syncthing):
         with system() as pair:
             pair.preload(tree)
-            if system is Skerry:
+            if issubclass(system, Skerry):
                 pair.watch()
             measure_saves(pair, 100)
 
@@ -229,7 +286,7 @@ def delta():
         for _ in range(options.size_mib):
             file.write(os.urandom(MIB))
     offsets = [int(options.size_mib * MIB * random.uniform(0.3, 0.7)) for _ in range(options.insertions)]
-    for system in selected(Skerry, Syncthing, Unison):
+    for system in selected(Skerry, Baseline, Syncthing, Unison):
         with system() as pair:
             pair.preload(tree)
             for offset in offsets:
@@ -237,7 +294,7 @@ def delta():
                 os.sync()
                 with measure(f"{label}, s", pair), measure(f"{label}, total MiB on loopback", pair, loopback_mib):
                     (pair.home / "new").rename(pair.a / "data/file")
-                    if system is not Skerry:
+                    if not issubclass(system, Skerry):
                         pair.propagate(sizes(pair.a / "data"))
                         continue
                     for folder, way, key in (pair.a, "up", "bytesUploaded"), (pair.b, "down", "bytesDownloaded"):
@@ -248,7 +305,7 @@ def delta():
 def large():
     count = options.large_files
     tree = generate_tree(scratch, count)
-    for system in selected(Skerry, Unison, Syncthing):
+    for system in selected(Skerry, Baseline, Unison, Syncthing):
         with system() as pair:
             pair.preload(tree)
             os.sync()
@@ -257,28 +314,36 @@ def large():
                 for _ in range(options.rounds):
                     with measure(f"pass over {count} unchanged files, s", pair):
                         pair.sync()
-            if system is Skerry:
+            if issubclass(system, Skerry):
                 pair.watch()
             if pair.watchers:
                 measure_saves(pair, count)
                 measure_idle(pair, count)
 
 
-SECTIONS = {section.__name__: section for section in (first, latency, delta, large)}
+SECTIONS = {section.__name__: section for section in (first, wan, latency, delta, memory, large)}
 options = parse_options(__doc__, list(SECTIONS), ["skerry", "syncthing", "unison"], [
     ("files", 10_000, "real files in the first sync"),
-    ("large-files", 100_000, "files in the large tree"),
+    ("large-files", 100_000, "files in the memory and large sections"),
     ("size-mib", 1024, "size of the file in the delta section"),
     ("rounds", 3, "first syncs and passes over unchanged files"),
+    ("millis", 50, "round-trip time in the wan section"),
     ("saves", 9, "saves per latency measurement"),
     ("insertions", 1, "rounds of the delta section"),
     ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
-])
-programs = ["ss", *(SKERRY if name == "skerry" else name for name in options.systems)]
+], baseline=True)
+programs = ["ss", "nsenter", *["time"] * ("memory" in options.sections),
+            *(SKERRY if name == "skerry" else name for name in options.systems)]
 with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (stack, scratch):
     os.environ["UNISON"] = str(scratch / "unison")
-    if "skerry" in options.systems:
-        stack.enter_context(spawn("server", SKERRY, "server", "standalone", "--demo"))
-        wait_for("the server", lambda: "is ready" in log_of("server").read_text())
-    for section_name in dict.fromkeys(options.sections):
-        SECTIONS[section_name]()
+    if options.baseline:
+        options.systems = [*options.systems, "baseline"]
+        if not options.no_warm:
+            build_caches(options.baseline)
+    for build, port in SERVER_PORTS.items():
+        if build in options.systems:
+            stack.enter_context(spawn(build, *launcher(build), "server", "standalone", "--demo", f"--port={port}"))
+            wait_for(build, lambda: "is ready" in log_of(build).read_text())
+    for section_name, section in SECTIONS.items():  # first needs servers that have done nothing yet
+        if section_name in options.sections:
+            section()

@@ -7,16 +7,16 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 from pathlib import Path
 from xml.sax.saxutils import escape
 
 from comparison import tools
-from harness import BENCHMARKS, CHECK_HELPERS, REPOSITORY, log_of, run, spawn, wait_for
+from harness import BENCHMARKS, REPOSITORY, distant_site, log_of, run, spawn, wait_for
 
 # For the servers of both Skerry and HDFS. Naming the compiler disables the C1-only default of "skerry dev".
 SERVER_JVM = "-Xmx1g", "-XX:+UseSerialGC", "-XX:+TieredCompilation", "-XX:+UseTransparentHugePages"
 ROUND_TRIP_MILLIS = 50
+CONNECTOR = "client/frontends/hadoop/src/main"
 
 
 def await_port(host, port):
@@ -26,6 +26,7 @@ def await_port(host, port):
 class Cluster(contextlib.ExitStack):
     """start() sets version and fills pids. The cluster is accessed through uri or mount_command()."""
     stat_root = None
+    prefix = ()  # of a client's command line
 
     def __init__(self, context):
         super().__init__()
@@ -58,35 +59,47 @@ class Cluster(contextlib.ExitStack):
 class Skerry(Cluster):
     install = staticmethod(tools.hadoop_jars)
 
+    def __init__(self, context):
+        super().__init__(context)
+        self.distribution = self.select_distribution()
+        self.prefix = "env", f"SKERRY_DIR={self.home}/cluster"
+        self.launcher = *self.prefix, self.distribution / "bin/skerry"
+
+    def select_distribution(self):
+        return self.context.distribution
+
     def start(self):
-        self.launcher = self.context.distribution / "bin/skerry"
-        self.version = run(self.launcher, "--version").split()[1]
-        self.callback(subprocess.run, [self.launcher, "dev", "wipe"], capture_output=True)
-        run("env", f"SKERRY_SERVER_OPTS={' '.join(SERVER_JVM)}", self.launcher,
+        self.version = run(*self.launcher, "--version").split()[1]
+        self.callback(subprocess.run, [*self.launcher, "dev", "wipe"], capture_output=True)
+        run("env", f"SKERRY_SERVER_OPTS={' '.join(SERVER_JVM)}", *self.launcher,
             "dev", "start", "--metadata=3", "--storage=3", "--worker=0")
-        run(self.launcher, "--as", "admin", "namespace", "set", "--force", "demo", "versions=disabled",
+        run(*self.launcher, "--as", "admin", "namespace", "set", "--force", "demo", "versions=disabled",
             "trash=disabled")
-        status = json.loads(run(self.launcher, "dev", "status", "--json"))
+        status = json.loads(run(*self.launcher, "dev", "status", "--json"))
         self.uri = f"skerry://{status['cluster']}/demo"
         self.ports = [node["address"].split(":")[1] for node in status["nodes"]]
         for node in status["nodes"]:
             self.pids[node["role"]].append(node["pid"])
 
     def class_path(self):
-        """The distribution has no Hadoop connector, so it is compiled against the distribution's library."""
-        connector = REPOSITORY / "client/frontends/hadoop/src/main"
-        libraries = f"{connector}/resources:{self.context.distribution}/lib/cli/*:{tools.hadoop_jars()}"
+        """The distribution has no Hadoop connector, so it is compiled from the tree that built it, or else this one."""
+        connector = (self.distribution / "../../.." / CONNECTOR).resolve()
+        if not connector.exists():
+            connector = REPOSITORY / CONNECTOR
+        libraries = f"{connector}/resources:{self.distribution}/lib/cli/*:{tools.hadoop_jars()}"
         return tools.compile_java(self.context, connector, libraries)
 
     def mount_command(self, root, options):
-        return self.launcher, "mount", "--foreground", *options, "/demo", root
+        return *self.launcher, "mount", "--foreground", *options, "/demo", root
 
     @functools.cached_property
     def distant_site(self):
-        link = self.enter_context(spawn(
-            "link", sys.executable, CHECK_HELPERS / "wan-link.py", "--reverse", str(ROUND_TRIP_MILLIS), *self.ports))
-        wait_for("the link", lambda: "ready" in log_of("link").read_text())
-        return "nsenter", "--net", f"--target={link.pid}"
+        return self.enter_context(distant_site(f"{self.name}-link", ROUND_TRIP_MILLIS, self.ports, reverse=True))
+
+
+class Baseline(Skerry):
+    def select_distribution(self):
+        return self.context.baseline
 
 
 class Hdfs(Cluster):

@@ -30,6 +30,12 @@ def children_seconds():
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
 
 
+def jit_share(sample):
+    """Returns the fraction of a system's CPU time that its JIT compilers used."""
+    used = sample["cpu"]
+    return used["jit"] / max(used["client"] + used["metadata"] + used["storage"] + used["jit"], 1e-9)
+
+
 def settle(max_seconds):
     """Writes dirty pages, and waits until the machine uses less than 0.4 cores."""
     os.sync()

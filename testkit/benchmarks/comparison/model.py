@@ -4,6 +4,8 @@ from statistics import median
 
 from comparison.markdown import number, table
 
+WORKLOADS = {"write", "read", "create-chunk", "stat"}
+
 # Assumptions.
 NODES = 100
 FILES = 10**9

@@ -12,6 +12,7 @@ declare -A homes=([baseline]=$1 [current]=${SKERRY_DISTRIBUTION:-$PEERS_HOME/../
 rounds=${2:-5}
 results=$PEERS_WORK/results/builds
 export SKERRY_SERVER_HEAP=${PEERS_HEAP#-Xmx} SKERRY_SERVER_OPTS=${SKERRY_SERVER_OPTS:--XX:+TieredCompilation}
+export SKERRY_WARM=0
 
 # dev BUILD ARGUMENT...
 dev() {
@@ -50,6 +51,7 @@ done >"$results"
 awk '{ rate[$1, $2, $3] = $4 }
   ++seen[$1, $3] == 2 { printf "%s ratio %s %.3f\n", $1, $3, rate[$1, "current", $3] / rate[$1, "baseline", $3] }' \
   "$results" >"$results.paired"
+print_machine
 awk '!seen[$3]++ { print $3 }' "$results" | while read -r workload; do
   printf '%-20s baseline %7.0f  current %7.0f  ratio %s (%s)\n' "$workload" \
     "$(median "$results" baseline "$workload")" "$(median "$results" current "$workload")" \
