@@ -28,6 +28,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.TreePath;
@@ -302,7 +303,7 @@ class ClusterEndpointTest extends EndpointContract {
   private boolean canReuse(String basis, String target, int mode) throws IOException {
     Entry entry = endpoint.stat(basis);
     try (Sink sink = endpoint.create(target, Entry.ABSENT, new Attributes(mode, 0, ""), "")) {
-      return sink.reuse(basis, entry, 0, entry.size());
+      return sink.reuse(basis, entry, PieceIndex.EMPTY, 0, entry.size());
     }
   }
 

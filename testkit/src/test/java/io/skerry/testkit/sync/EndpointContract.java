@@ -13,6 +13,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -201,8 +202,8 @@ public abstract class EndpointContract {
     Outcome.Applied applied;
     try (Sink sink = endpoint.create("f", basis, FILE, "tag")) {
       sink.write(NEW, 0, NEW.length);
-      assertFalse(sink.reuse("f", basis.withoutStamp(), 0, 1));
-      assertTrue(sink.reuse("f", basis, 5, 200_000));
+      assertFalse(sink.reuse("f", basis.withoutStamp(), PieceIndex.EMPTY, 0, 1));
+      assertTrue(sink.reuse("f", basis, PieceIndex.EMPTY, 5, 200_000));
       sink.skip(100);
       assertEquals(expected.length, sink.position());
       assertArrayEquals(old, read(endpoint, "f"));

@@ -10,6 +10,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -291,7 +292,8 @@ final class ReplicaEndpoint implements Endpoint {
     }
 
     @Override
-    public boolean reuse(String from, Entry basis, long offset, long length) throws IOException {
+    public boolean reuse(String from, Entry basis, PieceIndex pieces, long offset, long length)
+        throws IOException {
       if (offset + length > basis.size()) {
         return false;
       }

@@ -95,6 +95,12 @@ public final class Libc {
 
   public static native long pread(int descriptor, byte[] result, long size, long offset);
 
+  /// Requires a direct buffer. Unlike an array, it is not copied for the call.
+  public static native long pread(int descriptor, ByteBuffer result, long size, long offset);
+
+  public static native long copy_file_range(
+      int from, long[] fromOffset, int to, long[] toOffset, long size, int flags);
+
   public static native long pwrite(int descriptor, byte[] bytes, long size, long offset);
 
   public static native int ftruncate(int descriptor, long size);

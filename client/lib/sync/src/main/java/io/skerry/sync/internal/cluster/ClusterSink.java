@@ -11,6 +11,7 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import java.io.IOException;
 import java.util.HashMap;
@@ -92,7 +93,8 @@ final class ClusterSink implements Sink {
   }
 
   @Override
-  public boolean reuse(String from, Entry entry, long offset, long length) throws IOException {
+  public boolean reuse(String from, Entry entry, PieceIndex pieces, long offset, long length)
+      throws IOException {
     Basis basis = bases.containsKey(from) ? bases.get(from) : examine(from, entry);
     if (basis == null
         || !ClusterTree.entry(basis.status()).sameVersion(entry)

@@ -19,6 +19,11 @@ public record Layout(List<Segment> segments) {
   /// A range of `length` bytes at byte `offset` of an object.
   public record Segment(Digest object, long offset, long length) {}
 
+  /// Returns the size of the file in bytes.
+  public long size() {
+    return segments.stream().mapToLong(Segment::length).sum();
+  }
+
   /// Returns a hash of the segments. For a layout from [Chunker], this is the content digest.
   public Digest fingerprint() {
     return Digest.of(toBytes());

@@ -18,9 +18,12 @@ public interface Sink extends Closeable {
 
   /// Appends a byte range of a file of the same endpoint without transferring it.
   ///
-  /// @param basis the version that `path` must have; a hashing endpoint also checks its digest
+  /// @param basis the version that `path` must have; a hashing endpoint also checks its digest,
+  ///   unless the stamp is conclusive
+  /// @param pieces those of `basis` in a hashing endpoint, if known; they are not hashed again
   /// @return false if nothing was appended and the caller must write the bytes
-  boolean reuse(String path, Entry basis, long offset, long length) throws IOException;
+  boolean reuse(String path, Entry basis, PieceIndex pieces, long offset, long length)
+      throws IOException;
 
   /// Ends the content and, in a hashing endpoint, returns its digest. With it, the engine
   /// recognizes a commit whose outcome was lost in a crash.

@@ -19,6 +19,12 @@ public interface Source extends Closeable {
   /// @throws StaleEntryException if the file may have been written in the meantime
   void verify() throws IOException;
 
+  /// Returns a name that no other content has on any device, if one is known without reading. With
+  /// it, a transfer can be resumed although it started before the content was hashed.
+  default Optional<String> identity() throws IOException {
+    return Optional.empty();
+  }
+
   /// Returns the opened version if it is later than the one given to [Endpoint#openLatest].
   default Optional<Entry> newer() {
     return Optional.empty();

@@ -7,6 +7,7 @@ import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.plan.Delta;
@@ -23,11 +24,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /// Hashes files where stamps cannot tell whether their content differs, and caches the results.
 /// Thread-safe.
 final class ContentHasher {
   static final int BUFFER_BYTES = 256 << 10;
+
+  /// Sections of this size are hashed in parallel. A few pieces at each border are hashed twice.
+  private static final long SECTION_BYTES = 32 << 20;
+
+  private static final int SECTION_THREADS =
+      Math.min(8, Runtime.getRuntime().availableProcessors());
 
   /// Text is retained for merges that no policy has asked for yet while the state is below this
   /// size.
@@ -100,24 +108,95 @@ final class ContentHasher {
       return known.get();
     }
     try (Source source = pair.on(side).open(path, entry)) {
-      Chunker chunker = new Chunker();
-      stream(
-          source,
-          path,
-          0,
-          entry.size(),
-          (bytes, length) -> {
-            chunker.write(bytes, 0, length);
-            if (!pair.on(side).isHashing()) {
-              tracker.transfer(side.other(), length);
-            }
-          });
-      Layout pieces = chunker.finish();
-      Hashed hashed = new Hashed(pieces.fingerprint(), source.layout().orElse(pieces));
-      source.verify();
-      cache.put(new Version(side, path, entry.id(), entry.stamp()), hashed);
-      return hashed;
+      Layout pieces =
+          pair.on(side).isHashing() && entry.size() > BUFFER_BYTES
+              ? splitInSections(side, path, entry, source)
+              : splitInOrder(side, path, entry, source);
+      return remember(side, path, entry, source, pieces);
     }
+  }
+
+  /// Hashes a file in one pass, and passes each piece on as soon as it is known to be current.
+  Hashed hash(Side side, String path, Entry entry, Source source, Chunker.PieceConsumer consumer)
+      throws IOException {
+    Chunker.Input input = input(source, path, 0);
+    Layout pieces =
+        new Chunker()
+            .read(
+                (offset, target, index, count) -> {
+                  input.read(offset, target, index, count);
+                  source.verify();
+                },
+                0,
+                entry.size(),
+                consumer);
+    return remember(side, path, entry, source, pieces);
+  }
+
+  private Hashed remember(Side side, String path, Entry entry, Source source, Layout pieces)
+      throws IOException {
+    Hashed hashed = new Hashed(pieces.fingerprint(), source.layout().orElse(pieces));
+    source.verify();
+    cache.put(new Version(side, path, entry.id(), entry.stamp()), hashed);
+    return hashed;
+  }
+
+  private Layout splitInOrder(Side side, String path, Entry entry, Source source)
+      throws IOException {
+    Chunker chunker = new Chunker();
+    stream(
+        source,
+        path,
+        0,
+        entry.size(),
+        (bytes, length) -> {
+          chunker.write(bytes, 0, length);
+          if (!pair.on(side).isHashing()) {
+            tracker.transfer(side.other(), length);
+          }
+        });
+    return chunker.finish();
+  }
+
+  /// Splits each section as if it were a file, and then repairs the cut points at the borders.
+  private Layout splitInSections(Side side, String path, Entry entry, Source source)
+      throws IOException {
+    PieceIndex earlier = new PieceIndex(pair.state().content(path).on(side));
+    List<Long> offsets =
+        LongStream.iterate(0, at -> at < entry.size(), at -> at + SECTION_BYTES).boxed().toList();
+    List<Layout> sections =
+        pair.parallel()
+            .map(
+                offsets,
+                SECTION_THREADS,
+                offset -> {
+                  long length = Math.min(SECTION_BYTES, entry.size() - offset);
+                  try (Source own = pair.on(side).open(path, entry)) {
+                    return new Chunker(earlier)
+                        .read(input(own, path, 0), offset, length, (piece, at, bytes, index) -> {});
+                  }
+                });
+    if (sections.size() == 1) {
+      return sections.get(0);
+    }
+    Chunker whole = new Chunker();
+    for (int i = 0; i < sections.size(); i++) {
+      Layout section = sections.get(i);
+      whole.append(input(source, path, offsets.get(i)), new PieceIndex(section), 0, section.size());
+    }
+    return whole.finish();
+  }
+
+  /// Returns the part of a source that starts at byte `origin`.
+  private Chunker.Input input(Source source, String path, long origin) {
+    return (offset, target, index, count) -> {
+      pair.parallel().checkCancelled();
+      try (InputStream in = source.read(origin + offset, count)) {
+        if (in.readNBytes(target, index, count) < count) {
+          throw new StaleEntryException(path);
+        }
+      }
+    };
   }
 
   /// Adds the digests that the planner needs. An unreadable file becomes UNKNOWN.

@@ -8,6 +8,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.Sources;
@@ -42,8 +43,16 @@ final class FileCopier {
   /// A step that is ready to be applied in a batch.
   record Ready(Journal.Prepared change, Operation.Action action) {}
 
-  /// A file of the target whose content is in the base, with its layout on the source side.
-  private record Basis(String path, Entry entry, Layout layout) {}
+  /// A file of the target whose content is in the base.
+  ///
+  /// @param layout its layout on the source side
+  /// @param pieces its pieces, if the target is a hashing endpoint
+  private record Basis(String path, Entry entry, Layout layout, PieceIndex pieces) {}
+
+  /// Appends the rest of a file to a sink, and returns the file's layout on the source side.
+  private interface Transfer {
+    Layout appendTo(Sink sink) throws IOException;
+  }
 
   FileCopier(
       PairContext pair,
@@ -77,6 +86,9 @@ final class FileCopier {
       boolean small = isSmall(step);
       byte[] bytes = null;
       Layout layout = source.layout().orElse(null);
+      if (layout == null && !small && sendWhileHashing(step, source)) {
+        return Optional.empty();
+      }
       if (layout == null) {
         bytes = small ? ContentHasher.readAll(source, step.path(), entry) : null;
         layout =
@@ -138,10 +150,11 @@ final class FileCopier {
       try {
         // The stat comes last: it fails if another thread has replaced the file since the first
         // read.
-        if (pair.state().content(path).on(side).equals(layout)
+        AgreedContent content = pair.state().content(path);
+        if (content.on(side).equals(layout)
             && pair.on(step.target()).stat(path).sameVersion(agreed)
             && agreed.isFile()) {
-          return Optional.of(new Basis(path, agreed, layout));
+          return Optional.of(basis(step.target(), path, agreed, content));
         }
       } catch (IOException e) {
         pair.describe(path, e);
@@ -152,25 +165,79 @@ final class FileCopier {
 
   private Basis previousVersion(Step step) throws IOException {
     boolean usable = step.expected().isFile() && !step.item().changed(step.target());
+    AgreedContent content = usable ? pair.state().content(step.path()) : AgreedContent.NONE;
+    return basis(step.target(), step.path(), step.expected(), content);
+  }
+
+  private Basis basis(Side target, String path, Entry entry, AgreedContent content) {
+    Layout pieces = content.on(target);
+    boolean current = pair.on(target).isHashing() && pieces.fingerprint().equals(entry.digest());
     return new Basis(
-        step.path(),
-        step.expected(),
-        usable ? pair.state().content(step.path()).on(step.target().other()) : Layout.EMPTY);
+        path,
+        entry,
+        content.on(target.other()),
+        current ? new PieceIndex(pieces) : PieceIndex.EMPTY);
+  }
+
+  /// Copies a file in one pass, or returns false if it must be hashed first: the target may have
+  /// some of its content, or only the digest could tell whether a resumed transfer has the same.
+  private boolean sendWhileHashing(Step step, Source source) throws IOException {
+    Side side = step.target().other();
+    Entry entry = step.source();
+    Optional<String> tag = source.identity();
+    if (tag.isEmpty()
+        || reader.cached(side, step.path(), entry).isPresent()
+        || previousVersion(step).layout().size() > 0
+        || pair.state().hasLayoutOfSize(side, entry.size())) {
+      return false;
+    }
+    copy(
+        step,
+        source,
+        tag.get(),
+        sink -> reader.hash(side, step.path(), entry, source, sender(step, sink)).layout());
+    return true;
+  }
+
+  private Chunker.PieceConsumer sender(Step step, Sink sink) {
+    return (piece, offset, bytes, index) -> {
+      long missing = offset + piece.length() - sink.position();
+      if (missing <= 0) {
+        return;
+      }
+      if (piece.object().equals(Layout.ZEROS)) {
+        sink.skip(missing);
+      } else {
+        tracker.transfer(step.target(), missing);
+        sink.write(bytes, index + (int) (piece.length() - missing), (int) missing);
+      }
+      tracker.advance(0, missing);
+    };
   }
 
   private void copy(Step step, Source source, Layout layout, Basis basis) throws IOException {
+    Entry entry = step.source();
+    copy(
+        step,
+        source,
+        source.identity().orElse(layout.fingerprint() + "-" + entry.id() + "-" + entry.stamp()),
+        sink -> {
+          for (Delta.Range range : Delta.between(basis.layout(), layout)) {
+            append(step, source, sink, basis, range);
+          }
+          return layout;
+        });
+  }
+
+  private void copy(Step step, Source source, String tag, Transfer transfer) throws IOException {
     Side side = step.target().other();
     Endpoint target = pair.on(step.target());
-    Digest fingerprint = layout.fingerprint();
-    String tag = fingerprint + "-" + step.source().id() + "-" + step.source().stamp();
-    Digest digest = step.source().digest();
-    if (digest == null && pair.on(side).isHashing()) {
-      digest = fingerprint;
-    }
     try (Sink sink = target.create(step.path(), step.expected(), access.attributes(step), tag)) {
       tracker.advance(0, sink.position());
-      for (Delta.Range range : Delta.between(basis.layout(), layout)) {
-        append(step, source, sink, basis, range);
+      Layout layout = transfer.appendTo(sink);
+      Digest digest = step.source().digest();
+      if (digest == null && pair.on(side).isHashing()) {
+        digest = layout.fingerprint();
       }
       source.verify();
       if (sink.position() != step.source().size()) {
@@ -206,7 +273,8 @@ final class FileCopier {
       sink.skip(length);
       tracker.advance(0, length);
     } else if (range.origin() == Delta.Origin.BASIS
-        && sink.reuse(basis.path(), basis.entry(), range.from() + resumed, length)) {
+        && sink.reuse(
+            basis.path(), basis.entry(), basis.pieces(), range.from() + resumed, length)) {
       tracker.advance(0, length);
     } else {
       reader.stream(

@@ -26,6 +26,12 @@ final class Descriptor implements AutoCloseable {
   /// The largest useful size of one read or write.
   static final int BUFFER_BYTES = 128 << 10;
 
+  static final int SYNC_FILE_RANGE_WRITE = 2;
+  static final int SEEK_DATA = 3;
+
+  private static final int SEEK_HOLE = 4;
+  private static final ThreadLocal<ByteBuffer> READ_BUFFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES));
   private static final boolean ARM_FLAGS = Platform.isARM() || Platform.isPPC();
   private static final int O_DIRECTORY = ARM_FLAGS ? 040000 : 0200000;
   private static final int O_NOFOLLOW = ARM_FLAGS ? 0100000 : 0400000;
@@ -41,6 +47,7 @@ final class Descriptor implements AutoCloseable {
   private static final int F_SETLEASE = 1024;
   private static final int F_DUPFD_CLOEXEC = 1030;
   private static final int F_RDLCK = 0;
+  private static final int F_UNLCK = 2;
   private static final int SIGURG = 23;
   private static final int DT_UNKNOWN = 0;
   private static final int DT_DIR = 4;
@@ -251,6 +258,58 @@ final class Descriptor implements AutoCloseable {
     return bytes;
   }
 
+  /// Like [#read(long, int)], into an array. Returns the number of bytes read.
+  int read(long position, byte[] target, int index, int length) throws ErrnoException {
+    if (length < BUFFER_BYTES) {
+      byte[] bytes = read(position, length);
+      System.arraycopy(bytes, 0, target, index, bytes.length);
+      return bytes.length;
+    }
+    ByteBuffer buffer = READ_BUFFER.get();
+    for (int done = 0; done < length; ) {
+      int wanted = Math.min(length - done, BUFFER_BYTES);
+      int count = (int) check(Libc.pread(number, buffer, wanted, position + done), "");
+      if (count == 0) {
+        return done;
+      }
+      buffer.get(0, target, index + done, count);
+      done += count;
+    }
+    return length;
+  }
+
+  /// Copies a byte range in the kernel to beyond the end of `target`, and starts its write-back.
+  /// Holes remain holes, and a final one does not extend `target`.
+  ///
+  /// @return false if that is unsupported or has failed; a part may have been copied
+  boolean copyTo(Descriptor target, long from, long to, long length) {
+    for (long at = from, limit = from + length; at < limit; ) {
+      long data = Libc.lseek(number, at, SEEK_DATA);
+      if (data < 0) {
+        return Libc.errno() == Libc.ENXIO;
+      }
+      if (data >= limit) {
+        break;
+      }
+      long wanted = Math.min(limit, Libc.lseek(number, data, SEEK_HOLE)) - data;
+      long position = to + data - from;
+      long count =
+          Libc.copy_file_range(
+              number,
+              new long[] {data},
+              target.number,
+              new long[] {position},
+              Math.max(0, wanted),
+              0);
+      if (count <= 0) {
+        return false;
+      }
+      Libc.sync_file_range(target.number, position, count, SYNC_FILE_RANGE_WRITE);
+      at = data + count;
+    }
+    return true;
+  }
+
   byte[] readAll() throws ErrnoException {
     return read(0, Math.toIntExact(status().size()));
   }
@@ -302,19 +361,38 @@ final class Descriptor implements AutoCloseable {
   /// Returns whether any process is known to have a file open for writing.
   boolean hasWriter(String name) throws ErrnoException {
     try (Descriptor file = open(name)) {
-      // By default, a broken lease raises SIGIO, which would end the process. SIGURG is ignored.
-      return Libc.fcntl(file.number, F_SETSIG, SIGURG) == 0
-          && Libc.fcntl(file.number, F_SETLEASE, F_RDLCK) < 0
-          && Libc.errno() == Libc.EAGAIN
-          && !isRemote();
+      return file.hasWriter();
     }
+  }
+
+  /// Like [#hasWriter(String)], for this file, which must be open only for reading.
+  boolean hasWriter() throws ErrnoException {
+    // By default, a broken lease raises SIGIO, which would end the process. SIGURG is ignored.
+    if (Libc.fcntl(number, F_SETSIG, SIGURG) < 0) {
+      return false;
+    }
+    if (Libc.fcntl(number, F_SETLEASE, F_RDLCK) < 0) {
+      return Libc.errno() == Libc.EAGAIN && !isRemote();
+    }
+    check(Libc.fcntl(number, F_SETLEASE, F_UNLCK), "");
+    return false;
   }
 
   /// Returns whether this is on FUSE, NFS, SMB or 9P, where leases and `syncfs` are unreliable.
   boolean isRemote() throws ErrnoException {
+    return Set.of(0x65735546, 0x6969, 0xff534d42, 0xfe534d42, 0x01021997).contains(fileSystem());
+  }
+
+  /// Returns whether this is on ext4, XFS, Btrfs or F2FS. They keep a ctime, and also set it when a
+  /// page that has been written back is written again through a memory mapping.
+  boolean recordsEveryWrite() throws ErrnoException {
+    return Set.of(0xef53, 0x58465342, 0x9123683e, 0xf2f52010).contains(fileSystem());
+  }
+
+  private int fileSystem() throws ErrnoException {
     long[] statfs = new long[16];
     check(Libc.fstatfs(number, statfs), "");
-    return Set.of(0x65735546, 0x6969, 0xff534d42, 0xfe534d42, 0x01021997).contains((int) statfs[0]);
+    return (int) statfs[0];
   }
 
   void sync() throws ErrnoException {

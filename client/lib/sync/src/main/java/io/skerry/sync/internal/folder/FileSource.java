@@ -11,9 +11,6 @@ import java.util.Optional;
 
 /// One version of a local file. Any write after it was opened changes the file's stamp.
 final class FileSource implements Source {
-  private static final int SYNC_FILE_RANGE_WRITE = 2;
-  private static final int SEEK_DATA = 3;
-
   private final Descriptor file;
   private final Entry version;
 
@@ -36,9 +33,9 @@ final class FileSource implements Source {
     }
     try {
       // A write sets the ctime when it starts. On ext4, Btrfs and tmpfs, this waits for its end.
-      Libc.lseek(source.file.number(), 0, SEEK_DATA);
+      Libc.lseek(source.file.number(), 0, Descriptor.SEEK_DATA);
       // A write through a memory mapping sets the ctime only if the page was clean.
-      Libc.sync_file_range(source.file.number(), 0, 0, SYNC_FILE_RANGE_WRITE);
+      Libc.sync_file_range(source.file.number(), 0, 0, Descriptor.SYNC_FILE_RANGE_WRITE);
       source.verify();
       return source;
     } catch (IOException e) {
@@ -73,11 +70,10 @@ final class FileSource implements Source {
         if (count == 0) {
           return 0;
         }
-        long wanted = Math.min(Math.min(count, Descriptor.BUFFER_BYTES), end - position);
-        byte[] bytes = file.read(position, (int) Math.max(0, wanted));
-        System.arraycopy(bytes, 0, target, start, bytes.length);
-        position += bytes.length;
-        return bytes.length == 0 ? -1 : bytes.length;
+        int wanted = (int) Math.max(0, Math.min(count, end - position));
+        int done = file.read(position, target, start, wanted);
+        position += done;
+        return done == 0 ? -1 : done;
       }
     };
   }
@@ -95,6 +91,28 @@ final class FileSource implements Source {
       throw new StaleEntryException(file.pathOf(""));
     }
     verify();
+  }
+
+  /// Like [#verifyDigest], but accepts a large file by its stamp if that is conclusive.
+  void verifyContent() throws IOException {
+    if (version.size() > Displacement.MAX_REHASH_BYTES && hasConclusiveStamp()) {
+      verify();
+    } else {
+      verifyDigest();
+    }
+  }
+
+  /// The inode's number and birth time and the timestamps in nanoseconds make it unique.
+  @Override
+  public Optional<String> identity() throws IOException {
+    return hasConclusiveStamp()
+        ? Optional.of(version.id() + "-" + version.stamp() + "-" + version.size())
+        : Optional.empty();
+  }
+
+  /// Returns whether the content cannot have changed without the stamp.
+  private boolean hasConclusiveStamp() throws IOException {
+    return file.recordsEveryWrite() && !file.status().isCoarse() && !file.hasWriter();
   }
 
   @Override

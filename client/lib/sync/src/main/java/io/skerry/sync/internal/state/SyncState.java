@@ -61,6 +61,7 @@ public final class SyncState implements Closeable {
   private static final int MAX_HISTORY = 50_000;
 
   private static final long NO_SEQUENCE = -1;
+  private static final long LOW_HALF = 0xffff_ffffL;
 
   private final Optional<Path> file;
   private final RecordCipher cipher;
@@ -384,6 +385,13 @@ public final class SyncState implements Closeable {
         .toList();
   }
 
+  /// Returns whether a file in the base probably has a layout of this size in bytes on `side`.
+  public boolean hasLayoutOfSize(Side side, long size) throws IOException {
+    long first = sizeKey(size);
+    String rows = "content WHERE " + side.name() + " BETWEEN ? AND ? LIMIT 1";
+    return !select(CONTENT, rows, first, first | LOW_HALF).isEmpty();
+  }
+
   /// Returns the stored intents, parents first.
   public List<Intent> intents() throws IOException {
     return records(INTENT).stream()
@@ -501,10 +509,18 @@ public final class SyncState implements Closeable {
     return key(cipher.equals(RecordCipher.NONE) ? TreePath.name(path) : path);
   }
 
+  /// The upper half depends only on the size, so that one index serves both kinds of lookup.
   private @Nullable Long layoutKey(Layout layout) {
-    return layout.segments().isEmpty()
-        ? null
-        : ByteBuffer.wrap(cipher.blind(layout.fingerprint().toBytes())).getLong();
+    if (layout.segments().isEmpty()) {
+      return null;
+    }
+    long content = ByteBuffer.wrap(cipher.blind(layout.fingerprint().toBytes())).getLong();
+    return sizeKey(layout.size()) | (content & LOW_HALF);
+  }
+
+  private long sizeKey(long size) {
+    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(size).array();
+    return ByteBuffer.wrap(cipher.blind(bytes)).getLong() << Integer.SIZE;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.sync.internal.endpoint.TreePath;
@@ -82,9 +83,55 @@ class DeltaTransferTest extends TwoClientFixture {
   }
 
   @Test
+  void newFileIsReadOnceAndSentWhileItIsHashed() throws IOException {
+    laptop.disk.write("new", LARGE);
+    laptop.local.traffic = 0;
+    laptop.remote.once("append", (call, path) -> assertTrue(laptop.local.traffic <= 1 << 20));
+    laptop.sync();
+    assertEquals(LARGE.length(), laptop.local.traffic);
+    assertTrue(LARGE.equals(converge().get("new")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptedUploadIsResumed(boolean hashedFirst) throws IOException {
+    laptop.disk.write("new", LARGE);
+    laptop.remote.traffic = 0;
+    laptop.remote.interceptor =
+        (call, path) -> {
+          if (laptop.remote.traffic > 2 << 20) {
+            throw new SimulatedClient.Crash();
+          }
+        };
+    assertThrows(SimulatedClient.Crash.class, laptop::sync);
+    laptop.remote.interceptor = Interceptor.NONE;
+    laptop.restart(laptop.options);
+    if (hashedFirst) {
+      laptop.disk.write("a", "\0".repeat(LARGE.length()));
+    }
+    laptop.sync();
+    assertEquals(LARGE.length(), laptop.remote.traffic);
+    assertTrue(LARGE.equals(converge().get("new")));
+    laptop.disk.write("copy", LARGE);
+    assertEquals(0, trafficToConverge(), "the base lacks the pieces from before the interruption");
+  }
+
+  @Test
+  void uploadOfANewFileStopsWhenItChanges() throws IOException {
+    String other = SimulatedUser.filler(8, LARGE.length());
+    laptop.disk.write("new", LARGE);
+    laptop.remote.traffic = 0;
+    laptop.remote.once("append", (call, path) -> laptop.disk.write("new", other));
+    laptop.sync();
+    assertTrue(laptop.remote.traffic <= LARGE.length() + (1 << 20));
+    assertTrue(other.equals(converge().get("new")));
+  }
+
+  @Test
   void zerosAreNotTransferred() throws IOException {
     laptop.disk.write("f", "\0".repeat(2 << 20) + "end");
-    assertEquals(6, trafficToConverge());
+    laptop.disk.write("new", "\0".repeat(3 << 20) + "end");
+    assertEquals(12, trafficToConverge());
   }
 
   private long trafficToConverge() throws IOException {

@@ -13,6 +13,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.Sink;
@@ -365,6 +366,13 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     }
 
     @Override
+    public Optional<String> identity() {
+      return tree.isDisk
+          ? Optional.of(opened.layout().fingerprint() + "-" + opened.entry().stamp())
+          : Optional.empty();
+    }
+
+    @Override
     public void verify() throws IOException {
       enter("verify", path);
       require(!tree.isDisk || tree.entry(path).sameVersion(opened.entry()), path);
@@ -414,7 +422,8 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     }
 
     @Override
-    public boolean reuse(String from, Entry basis, long offset, long length) throws IOException {
+    public boolean reuse(String from, Entry basis, PieceIndex pieces, long offset, long length)
+        throws IOException {
       enter("reuse", path);
       Node node = tree.node(from);
       if (!node.entry().sameVersion(basis) || !hasDigest(from, basis)) {

@@ -16,6 +16,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -234,8 +235,8 @@ class FolderEndpointTest {
   void sinkReusesVerifiedRangesAndLeavesHoles() throws Exception {
     Entry basis = folder.write("f", "0123456789");
     try (Sink sink = folder.endpoint.create("f", basis, ATTRIBUTES, "tag")) {
-      assertFalse(sink.reuse("f", basis.withDigest(Layout.ZEROS), 0, 3));
-      assertTrue(sink.reuse("f", basis, 4, 3));
+      assertFalse(sink.reuse("f", basis.withDigest(Layout.ZEROS), PieceIndex.EMPTY, 0, 3));
+      assertTrue(sink.reuse("f", basis, PieceIndex.EMPTY, 4, 3));
       sink.skip(5 * MIB);
       assertEquals(sink.commit().entry(), folder.endpoint.stat("f"));
     }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.engine.SyncPair;
@@ -79,7 +80,7 @@ class MountedFolderTest {
       folder.apply("dir", new Operation.Move("Dir"));
       try (Sink sink =
           folder.endpoint.create("Dir/FILE", folder.observe("Dir/FILE"), ATTRIBUTES, "")) {
-        assertTrue(sink.reuse("Dir/FILE", folder.observe("Dir/FILE"), 0, 1));
+        assertTrue(sink.reuse("Dir/FILE", folder.observe("Dir/FILE"), PieceIndex.EMPTY, 0, 1));
         sink.write(new byte[] {'3'}, 0, 1);
         assertEquals(ATTRIBUTES.mtime(), sink.commit().entry().attributes().mtime());
       }
