@@ -16,7 +16,6 @@ from harness import BENCHMARKS, REPOSITORY, distant_site, log_of, run, spawn, wa
 # For the servers of both Skerry and HDFS. Naming the compiler disables the C1-only default of "skerry dev".
 SERVER_JVM = "-Xmx1g", "-XX:+UseSerialGC", "-XX:+TieredCompilation", "-XX:+UseTransparentHugePages"
 ROUND_TRIP_MILLIS = 50
-CONNECTOR = "client/frontends/hadoop/src/main"
 
 
 def await_port(host, port):
@@ -83,9 +82,8 @@ class Skerry(Cluster):
 
     def class_path(self):
         """The distribution has no Hadoop connector, so it is compiled from the tree that built it, or else this one."""
-        connector = (self.distribution / "../../.." / CONNECTOR).resolve()
-        if not connector.exists():
-            connector = REPOSITORY / CONNECTOR
+        trees = (self.distribution / "../../..").resolve(), REPOSITORY
+        connector = next(path for tree in trees for path in tree.glob("client/**/hadoop/src/main"))
         libraries = f"{connector}/resources:{self.distribution}/lib/cli/*:{tools.hadoop_jars()}"
         return tools.compile_java(self.context, connector, libraries)
 
