@@ -103,6 +103,18 @@ final class StartupCacheTest {
   }
 
   @Test
+  void userAddsServerCachesThatOwnerHasNotBuilt() throws Exception {
+    check(
+        """
+        dist/bin/warm cli
+        make_read_only
+        [ "$(skerry ls)" = $PWD/dist/lib/cli.aot ]
+        skerry warm
+        [ "$(skerry server worker --config file)" = $HOME/.cache/skerry/jvm$PWD/dist/worker.aot ]
+        """);
+  }
+
+  @Test
   void onlyReleaseTrainsByDefault() throws Exception {
     check(
         """
