@@ -189,6 +189,12 @@ public final class BackupScheduler {
         "resolve the cause; see: skerry backup list, skerry store list");
   }
 
+  /// Returns whether backups are scheduled, and this server has to start them.
+  public boolean isScheduledHere() {
+    return root.isLeader()
+        && root.readApplied(view -> view.counter(Counter.Kind.BACKUP_INTERVAL, 0)) > 0;
+  }
+
   private State state() {
     return root.readApplied(
         view ->

@@ -1,5 +1,9 @@
 package io.skerry.metadata.leader;
 
+import static io.skerry.metadata.leader.TaskSchedule.afterChanges;
+import static io.skerry.metadata.leader.TaskSchedule.always;
+import static io.skerry.metadata.leader.TaskSchedule.whileLeading;
+
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
@@ -87,35 +91,48 @@ public final class BackgroundTasks {
       PeerMonitor peers,
       Optional<BootstrapMaterial> material,
       Runnable onBootstrapped) {
-    runner.every(RootGroupCache.PROBE_INTERVAL, "root group probe", rootCache::readLinearizable);
     runner.every(
-        TEN_SECONDS, "root group flush", new RootGroupFlusher(groups.root(), rootCache)::run);
-    runner.every(SECOND, "node leases", monitor::expire);
-    runner.every(HALF_SECOND, "placement", monitor::plan);
-    runner.every(HALF_SECOND, "repair", repair::repair);
+        always(RootGroupCache.PROBE_INTERVAL), "root group probe", rootCache::readLinearizable);
     runner.every(
-        LinkMonitor.INTERVAL, "share links", new LinkMonitor(groups, rootCache, clock)::step);
-    runner.every(SECOND, "rollbacks", new RollbackMonitor(groups, rootCache, clock)::step);
-    runner.every(SECOND, "stripes", new StripeMonitor(groups, rootCache)::step);
-    triggerOnChange(groups.root(), runner.onTrigger("metadata servers", peers::step));
+        always(TEN_SECONDS),
+        "root group flush",
+        new RootGroupFlusher(groups.root(), rootCache)::run);
+    runner.every(whileLeading(groups.root(), SECOND), "node leases", monitor::expire);
+    runner.every(whileLeading(groups.root(), HALF_SECOND), "placement", monitor::plan);
+    runner.every(whileLeading(groups.root(), HALF_SECOND), "repair", repair::repair);
+    runner.every(
+        always(LinkMonitor.INTERVAL),
+        "share links",
+        new LinkMonitor(groups, rootCache, clock)::step);
+    runner.every(
+        whileLeading(groups.root(), SECOND),
+        "rollbacks",
+        new RollbackMonitor(groups, rootCache, clock)::step);
+    runner.every(
+        whileLeading(groups.root(), SECOND), "stripes", new StripeMonitor(groups, rootCache)::step);
+    triggerOnChange(
+        groups.root(),
+        runner.onTrigger(whileLeading(groups.root(), SECOND), "metadata servers", peers::step));
     material.ifPresent(
         bootstrapMaterial ->
             triggerOnChange(
                 groups.root(),
                 runner.onTrigger(
+                    afterChanges(SECOND),
                     "bootstrap",
                     () -> bootstrap(groups.root(), bootstrapMaterial, onBootstrapped))));
   }
 
   /// Starts peer heartbeats and the disk monitor.
   public void startHeartbeats(PeerHeartbeatSender sender, PeriodicTaskRunner.Step disk) {
-    runner.every(SECOND, "peer heartbeat", sender::step);
-    runner.every(SECOND, "disk monitor", disk);
+    runner.every(always(SECOND), "peer heartbeat", sender::step);
+    runner.every(always(SECOND), "disk monitor", disk);
   }
 
   /// Starts the periodic revalidation of the certificates of active calls.
   public void startCertificateChecks(Consumer<RootGroupSnapshot> sweep) {
-    runner.every(SECOND, "certificate revalidation", () -> sweep.accept(rootCache.current()));
+    runner.every(
+        always(SECOND), "certificate revalidation", () -> sweep.accept(rootCache.current()));
   }
 
   /// Starts voter reconciliation for every metadata group.
@@ -127,7 +144,10 @@ public final class BackgroundTasks {
         replica -> {
           VoterReconciler reconciler = new VoterReconciler(self, replica, groups, rootCache);
           Runnable trigger =
-              runner.onTrigger("voters of group " + replica.group(), reconciler::step);
+              runner.onTrigger(
+                  whileLeading(replica, SECOND),
+                  "voters of group " + replica.group(),
+                  reconciler::step);
           reconciler.onChangeDone(trigger);
           triggerOnChange(replica, trigger);
           return reconciler;
@@ -145,24 +165,25 @@ public final class BackgroundTasks {
   public void startStores(StoreRegistry stores, long incarnation) {
     PeriodicTaskRunner.Step update =
         () -> stores.update(rootCache.current().storeDescriptors(), incarnation);
-    triggerOnChange(groups.root(), runner.onTrigger("external stores", update));
+    triggerOnChange(
+        groups.root(), runner.onTrigger(afterChanges(SECOND), "external stores", update));
   }
 
   /// Starts the tasks that refresh cached namespace keys and complete key rotations.
   public void startKeys(KeyRing keys) {
     NamespaceKeys namespaces = new NamespaceKeys(groups, rootCache, keys);
-    triggerOnChange(groups.root(), runner.onTrigger("keys", namespaces::refresh));
-    runner.every(SECOND, "retired keys", namespaces::dropRetiredKeys);
+    triggerOnChange(groups.root(), runner.onTrigger(always(SECOND), "keys", namespaces::refresh));
+    runner.every(afterChanges(SECOND), "retired keys", namespaces::dropRetiredKeys);
     groups.addDataGroupInitializer(
         replica ->
             runner.every(
-                HALF_SECOND,
+                afterChanges(HALF_SECOND),
                 "file keys of group " + replica.group(),
                 new FileKeyRewrapper(replica, rootCache, keys)::run));
     groups.addDataGroupInitializer(
         replica ->
             runner.every(
-                HALF_SECOND,
+                afterChanges(HALF_SECOND),
                 "re-encryption of group " + replica.group(),
                 unlessPaused(Job.REENCRYPTION, new FileKeyReplacer(replica, keys)::run)));
   }
@@ -170,7 +191,7 @@ public final class BackgroundTasks {
   /// Starts the task that completes rotations of the MAC secret.
   public void startMacRotation(HeartbeatTracker heartbeats) {
     runner.every(
-        HALF_SECOND,
+        always(HALF_SECOND),
         "MAC secret rotation",
         new MacRotationMonitor(groups.root(), rootCache, heartbeats, clock)::step);
   }
@@ -180,7 +201,7 @@ public final class BackgroundTasks {
     groups.addDataGroupInitializer(
         replica ->
             runner.every(
-                HALF_SECOND,
+                whileLeading(replica, HALF_SECOND),
                 "anti-entropy of group " + replica.group(),
                 antiEntropy.group(replica.group()).orElseThrow()::step));
   }
@@ -192,14 +213,14 @@ public final class BackgroundTasks {
       Supplier<Optional<HealthNotice>> providerWarning) {
     var external = new HealthCheck.External(backupProblem, providerWarning);
     HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, external, clock);
-    runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
+    runner.every(always(TEN_SECONDS), "repair progress", health::sampleRepairProgress);
     return health;
   }
 
   /// Starts the task that ends the overlap of a CA rotation.
   public void startCaRetirement(HeartbeatTracker heartbeats) {
     runner.every(
-        SECOND,
+        whileLeading(groups.root(), SECOND),
         "CA retirement",
         () ->
             new CaRotationProgress(groups.root(), rootCache.current(), heartbeats)
@@ -214,14 +235,20 @@ public final class BackgroundTasks {
         replica -> {
           TieringTasks tasks = new TieringTasks(replica, rootCache, stores, clock);
           String name = " of group " + replica.group();
-          runner.every(SECOND, "recall" + name, unlessPaused(Job.TIERING, tasks::restoreReplicas));
-          blocking.every(SECOND, "packs" + name, unlessPaused(Job.GC, tasks::collect));
+          runner.every(
+              whileLeading(replica, SECOND),
+              "recall" + name,
+              unlessPaused(Job.TIERING, tasks::restoreReplicas));
+          TaskSchedule schedule =
+              new TaskSchedule(
+                  SECOND, () -> replica.isLeader() && !rootCache.current().stores().isEmpty());
+          blocking.every(schedule, "packs" + name, unlessPaused(Job.GC, tasks::collect));
         });
   }
 
   /// Starts scrubbing the local metadata store.
   public void startScrub(MetadataScrubber scrub) {
-    runner.every(SECOND, "metadata scrub", scrub::step);
+    runner.every(always(SECOND), "metadata scrub", scrub::step);
   }
 
   /// Starts the per-group tasks.
@@ -235,55 +262,78 @@ public final class BackgroundTasks {
   private void startGroup(GroupReplica replica, SessionLeases leases, FeedRetention retention) {
     GroupLeaderTasks tasks = new GroupLeaderTasks(replica, rootCache, leases, clock);
     String name = " of group " + replica.group();
-    runner.every(SECOND, "session expiry" + name, tasks::expireSessions);
-    runner.every(SECOND, "deleted users" + name, tasks::endSessionsOfDeletedUsers);
+    runner.every(whileLeading(replica, SECOND), "session expiry" + name, tasks::expireSessions);
+    runner.every(
+        whileLeading(replica, SECOND), "deleted users" + name, tasks::endSessionsOfDeletedUsers);
     if (replica.group() == groups.root().group()) {
-      runner.every(TEN_SECONDS, "backup expiry", tasks.backups()::expire);
+      runner.every(always(TEN_SECONDS), "backup expiry", tasks.backups()::expire);
     } else {
-      runner.every(TEN_SECONDS, "unauthorized locks" + name, tasks::revokeUnauthorizedSessions);
-      InodePurger purge = new InodePurger(replica, clock);
-      runner.every(HALF_SECOND, "purge" + name, unlessPaused(Job.GC, purge::run));
-      HistoryReclaimer history = new HistoryReclaimer(replica, clock);
-      runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
-      runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
       runner.every(
-          SECOND,
-          "history eviction" + name,
-          unlessPaused(Job.GC, new HistoryEviction(replica, clock)::run));
-      runner.every(SECOND, "snapshots" + name, new SnapshotScheduler(replica, clock)::run);
+          always(TEN_SECONDS), "unauthorized locks" + name, tasks::revokeUnauthorizedSessions);
+      startReclamation(replica, name);
       runner.every(
-          FIVE_SECONDS,
+          whileLeading(replica, SECOND),
+          "snapshots" + name,
+          new SnapshotScheduler(replica, clock)::run);
+      runner.every(
+          whileLeading(replica, FIVE_SECONDS),
           "site recovery points" + name,
           () -> SiteRecoveryPoints.advance(replica, clock));
       startExpiry(replica, name);
-      runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
-      runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
       runner.every(
-          TEN_SECONDS,
+          afterChanges(SECOND),
+          "quota scan" + name,
+          unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
+      runner.every(
+          whileLeading(replica, SECOND),
+          "transcode progress" + name,
+          tasks::recordTranscodeProgress);
+      runner.every(
+          always(TEN_SECONDS),
           "open-file leases" + name,
           () -> replica.openFiles().sweep(leases::isSilent));
-      runner.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
+      runner.every(always(TEN_SECONDS), "delegations" + name, replica.delegations()::sweep);
       runner.every(
-          TEN_SECONDS, "change feeds" + name, new FeedTrimmer(replica, retention, clock)::run);
+          always(TEN_SECONDS),
+          "change feeds" + name,
+          new FeedTrimmer(replica, retention, clock)::run);
       triggerOnChange(
-          replica, runner.onTrigger("cluster map import" + name, tasks::importFromRoot));
-      runner.every(HALF_SECOND, "sweep" + name, unlessPaused(Job.REPAIR, tasks::sweep));
-      runner.every(SECOND, "retained chunks" + name, tasks.backups()::release);
-      runner.every(SECOND, "removed nodes" + name, tasks::purgeRemovedNodes);
+          replica,
+          runner.onTrigger(
+              afterChanges(SECOND), "cluster map import" + name, tasks::importFromRoot));
+      runner.every(
+          afterChanges(HALF_SECOND), "sweep" + name, unlessPaused(Job.REPAIR, tasks::sweep));
+      runner.every(
+          whileLeading(replica, SECOND), "retained chunks" + name, tasks.backups()::release);
+      runner.every(afterChanges(SECOND), "removed nodes" + name, tasks::purgeRemovedNodes);
     }
+  }
+
+  private void startReclamation(GroupReplica replica, String name) {
+    InodePurger purge = new InodePurger(replica, clock);
+    runner.every(
+        whileLeading(replica, HALF_SECOND), "purge" + name, unlessPaused(Job.GC, purge::run));
+    HistoryReclaimer history = new HistoryReclaimer(replica, clock);
+    runner.every(afterChanges(SECOND), "history" + name, unlessPaused(Job.GC, history::run));
+    runner.every(
+        whileLeading(replica, SECOND), "trash" + name, new TrashExpiry(replica, clock)::run);
+    runner.every(
+        whileLeading(replica, SECOND),
+        "history eviction" + name,
+        unlessPaused(Job.GC, new HistoryEviction(replica, clock)::run));
   }
 
   private void startExpiry(GroupReplica replica, String name) {
     runner.every(
-        SECOND,
+        whileLeading(replica, SECOND),
         "file versions" + name,
         unlessPaused(Job.GC, new VersionExpiry(replica, clock)::run));
     runner.every(
-        SECOND,
+        whileLeading(replica, SECOND),
         "staged files" + name,
         unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
     runner.every(
-        FIVE_SECONDS,
+        whileLeading(replica, FIVE_SECONDS),
         "multipart uploads" + name,
         unlessPaused(Job.GC, new UploadExpiry(replica, clock)::run));
   }
@@ -291,9 +341,9 @@ public final class BackgroundTasks {
   private void startNamespacePurge(GroupReplica replica) {
     NamespacePurger purger = new NamespacePurger(replica, clock);
     String name = " of group " + replica.group();
-    runner.every(HALF_SECOND, "namespace purge" + name, purger::purge);
+    runner.every(whileLeading(replica, HALF_SECOND), "namespace purge" + name, purger::purge);
     runner.every(
-        HALF_SECOND,
+        afterChanges(HALF_SECOND),
         "deleted namespaces" + name,
         () -> purger.unregister(groups.root(), rootCache.current()));
   }

@@ -1,14 +1,21 @@
 package io.skerry.metadata.leader;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.runtime.Ticks;
+import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.raft.RefusedException;
 import io.skerry.proto.types.ErrorTrailer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -17,7 +24,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /// failures are logged once.
 ///
 /// Tasks with the same interval are aligned to run together, because waking a thread costs more
-/// than most tasks do.
+/// than most tasks do. Most run less often on a quiet server; see [TaskSchedule].
 public final class PeriodicTaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
@@ -25,14 +32,28 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   /// Retry delay for a triggered task that failed.
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  /// Interval at which a triggered task runs even without a trigger.
-  private static final Duration FALLBACK_INTERVAL = Duration.ofSeconds(1);
+  private final ScheduledExecutorService executor;
+  private final LongSupplier nanoClock;
+  private final List<Runner> runners = new CopyOnWriteArrayList<>();
 
-  private final long startNanos = System.nanoTime();
-  private final ScheduledThreadPoolExecutor executor;
+  /// Whether any task may be waiting for longer than its regular interval.
+  private final AtomicBoolean slowed = new AtomicBoolean();
+
+  private volatile long changedAtNanos;
+
+  /// @param executor runs the tasks, and is shut down with this runner
+  public PeriodicTaskRunner(ScheduledExecutorService executor, LongSupplier nanoClock) {
+    this.executor = executor;
+    this.nanoClock = nanoClock;
+    this.changedAtNanos = nanoClock.getAsLong();
+  }
 
   public PeriodicTaskRunner(int threads) {
-    executor =
+    this(newExecutor(threads), System::nanoTime);
+  }
+
+  private static ScheduledExecutorService newExecutor(int threads) {
+    var executor =
         new ScheduledThreadPoolExecutor(
             threads,
             Thread.ofPlatform().name("background-task-", 0).daemon().factory(),
@@ -40,6 +61,7 @@ public final class PeriodicTaskRunner implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.setRemoveOnCancelPolicy(true);
+    return executor;
   }
 
   /// One bounded piece of work.
@@ -48,19 +70,39 @@ public final class PeriodicTaskRunner implements AutoCloseable {
     void run() throws Exception;
   }
 
-  /// Runs the step repeatedly, at approximately the given interval.
-  public void every(Duration interval, String name, Step step) {
-    new Runner(name, step, interval, interval).start();
+  /// Runs the step repeatedly, at approximately the intervals of the schedule.
+  public void every(TaskSchedule schedule, String name, Step step) {
+    new Runner(name, step, schedule, schedule.interval()).start();
   }
 
-  /// Runs the step immediately when triggered, shortly after a failure, and otherwise once per
-  /// second.
+  /// Like [#every], but also runs the step immediately when triggered, and shortly after a failure.
   ///
   /// @return the trigger, which any thread may call
-  public Runnable onTrigger(String name, Step step) {
-    Runner runner = new Runner(name, step, FALLBACK_INTERVAL, RETRY_DELAY);
+  public Runnable onTrigger(TaskSchedule schedule, String name, Step step) {
+    Runner runner = new Runner(name, step, schedule, RETRY_DELAY);
     runner.start();
     return runner::trigger;
+  }
+
+  /// Reports the changes of all current and future replicas to [#onChange].
+  public void watch(LocalGroups groups) {
+    groups.addInitializer(
+        replica -> {
+          replica.onChanged(this::onChange);
+          onChange();
+        });
+  }
+
+  /// Returns all tasks to their regular intervals. Does not block, and is cheap on a busy server.
+  void onChange() {
+    changedAtNanos = nanoClock.getAsLong();
+    if (slowed.get() && slowed.getAndSet(false)) {
+      runners.forEach(Runner::resume);
+    }
+  }
+
+  private boolean isQuiet() {
+    return nanoClock.getAsLong() - changedAtNanos >= TaskSchedule.QUIET_AFTER.toNanos();
   }
 
   @Override
@@ -79,22 +121,31 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   private final class Runner implements Runnable {
     private final String name;
     private final Step step;
-    private final Duration interval;
+    private final TaskSchedule schedule;
     private final Duration retryDelay;
     private Optional<String> lastFailure = Optional.empty();
     private Optional<Future<?>> next = Optional.empty();
     private boolean running;
     private boolean triggered;
+    private boolean slow;
 
-    Runner(String name, Step step, Duration interval, Duration retryDelay) {
+    Runner(String name, Step step, TaskSchedule schedule, Duration retryDelay) {
       this.name = name;
       this.step = step;
-      this.interval = interval;
+      this.schedule = schedule;
       this.retryDelay = retryDelay;
     }
 
     synchronized void start() {
-      schedule(nanosUntilNextTick(interval));
+      runners.add(this);
+      schedule(nanosUntilNextTick(schedule.interval()));
+    }
+
+    synchronized void resume() {
+      if (slow && !running && !triggered) {
+        slow = false;
+        schedule(Ticks.nanosUntilNext(schedule.interval(), nanoClock.getAsLong()));
+      }
     }
 
     synchronized void trigger() {
@@ -118,28 +169,35 @@ public final class PeriodicTaskRunner implements AutoCloseable {
         running = true;
         triggered = false;
       }
-      boolean succeeded = false;
+      Duration interval = retryDelay;
       try {
-        succeeded = attempt();
+        interval = attempt();
       } finally {
         synchronized (this) {
           running = false;
-          schedule(triggered ? 0 : nanosUntilNextTick(succeeded ? interval : retryDelay));
+          slow = interval.compareTo(schedule.interval()) > 0;
+          if (slow) {
+            slowed.set(true);
+          }
+          // Checks again after setting the flag, which a concurrent change may have missed.
+          interval = slow && !isQuiet() ? schedule.interval() : interval;
+          schedule(triggered ? 0 : nanosUntilNextTick(interval));
         }
       }
     }
 
-    private boolean attempt() {
+    /// Returns the interval until the next run.
+    private Duration attempt() {
       try {
         step.run();
         lastFailure = Optional.empty();
-        return true;
+        return isQuiet() ? schedule.quietInterval() : schedule.interval();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (Exception e) {
         logFailure(e);
       }
-      return false;
+      return retryDelay;
     }
 
     private void logFailure(Exception e) {
@@ -162,8 +220,7 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   /// Returns the delay until the next tick shared by all tasks with this interval, at least half an
   /// interval away.
   private long nanosUntilNextTick(Duration interval) {
-    long now = System.nanoTime() - startNanos;
-    long nanos = interval.toNanos();
-    return (now + nanos / 2) / nanos * nanos + nanos - now;
+    long half = interval.toNanos() / 2;
+    return half + Ticks.nanosUntilNext(interval, nanoClock.getAsLong() + half);
   }
 }

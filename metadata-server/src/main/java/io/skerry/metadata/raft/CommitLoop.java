@@ -48,6 +48,7 @@ final class CommitLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
   private static final long COMMIT_TIMEOUT_MILLIS = 5_000;
   private static final long POLL_MILLIS = 500;
+  private static final long IDLE_POLL_MILLIS = 5_000;
   private static final long CLOSE_MILLIS = 10_000;
 
   /// Initial interval for polling the queue while an entry is in flight. The interval is longer for
@@ -80,6 +81,9 @@ final class CommitLoop implements AutoCloseable {
   /// Size of the previous batch. One single-command batch does not imply a single caller: the first
   /// of many callers to return often gets a batch of its own.
   private int previousBatchSize;
+
+  /// The applied index when the loop last started to wait for commands.
+  private long polledIndex;
 
   private volatile long openTerm;
   private volatile boolean closed;
@@ -204,7 +208,10 @@ final class CommitLoop implements AutoCloseable {
   }
 
   private Optional<PendingBatch> awaitCommands() throws InterruptedException {
-    PendingCommand first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    long index = store.appliedIndex();
+    long millis = index == polledIndex ? IDLE_POLL_MILLIS : POLL_MILLIS;
+    polledIndex = index;
+    PendingCommand first = queue.poll(millis, TimeUnit.MILLISECONDS);
     if (first == null) {
       store.writeBuffered(); // idle: no later entry will trigger the write
       return Optional.empty();

@@ -1,10 +1,12 @@
 package io.skerry.metadata.raft;
 
+import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.skerry.metadata.raft.transport.HeartbeatScheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,11 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
   @Override
   public Timer getElectionTimer(boolean shared, String name) {
     return new StaggeredTimer(super.getElectionTimer(shared, name), NODE_LEADERSHIP.get());
+  }
+
+  @Override
+  public Scheduler getRaftScheduler(boolean shared, int workers, String name) {
+    return new HeartbeatScheduler(super.getRaftScheduler(shared, workers, name));
   }
 
   private record StaggeredTimer(Timer timer, LeadershipTransfer leadership) implements Timer {

@@ -1,8 +1,6 @@
 package io.skerry.metadata.raft;
 
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -18,6 +16,7 @@ import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.rollback.PeerHistories;
+import io.skerry.metadata.raft.transport.RaftNode;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import io.skerry.metadata.state.LogPosition;
@@ -56,7 +55,7 @@ public final class GroupReplica implements AutoCloseable {
 
   private final GroupSettings settings;
   private final MetadataStore store;
-  private final Node node;
+  private final RaftNode node;
   private final ReplicaEvents events;
   private final OpenFileTable openFiles;
   private final DelegationTable delegations;
@@ -79,7 +78,7 @@ public final class GroupReplica implements AutoCloseable {
       RaftTransport transport) {
     this.settings = settings;
     this.store = store;
-    this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
+    this.node = new RaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node, transport);
     this.openFiles =
         new OpenFileTable(
@@ -403,6 +402,14 @@ public final class GroupReplica implements AutoCloseable {
     events.onApplied(action);
   }
 
+  /// Registers a callback for when the store has changed or this replica gains or loses leadership.
+  /// It runs on the apply thread or the event thread, and must be fast.
+  public void onChanged(Runnable action) {
+    events.onChanged(action);
+    events.onLeading(_ -> action.run());
+    events.onFollowing(action);
+  }
+
   /// Registers a listener for all subsequent changes. It runs on the apply thread.
   public void onApplying(ChangeListener listener) {
     events.onApplying(listener);
@@ -443,13 +450,16 @@ public final class GroupReplica implements AutoCloseable {
     transport.registerGate(settings.name(), verifier);
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.registerLeaseTracker(settings.name(), lease);
+    transport.registerNode(settings.name(), node);
     transport.onUnreadable(
         settings.directory().resolve(NodeTuning.SNAPSHOT), events::renewSnapshot);
     TransportOptions options = new TransportOptions(transport, lease, events::otherVoters);
     SingleVoterGuard voterGuard = leadership.singleVoterGuard();
     if (!ElectionTimers.initNode(
         leadership,
-        () -> node.init(NodeTuning.options(settings, options, machine, voterGuard, log)))) {
+        () ->
+            NodeTuning.init(
+                node, NodeTuning.options(settings, options, machine, voterGuard, log)))) {
       closed = true;
       loop.close();
       if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for components it never started

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -22,6 +23,7 @@ public final class NodeTuning {
   static final String SNAPSHOT = "snapshot";
 
   private static final int MAX_ELECTION_DELAY_MILLIS = 300;
+  private static final int READ_SCAN_MILLIS = 2_000;
 
   /// The leader lease lasts half an election timeout, or 2.5 heartbeats, and so tolerates one lost
   /// or late heartbeat.
@@ -97,6 +99,18 @@ public final class NodeTuning {
     return options;
   }
 
+  /// Starts a node, and returns whether that succeeded. JRaft also uses the election delay that is
+  /// set at this time as the interval of its scan for reads that wait for a snapshot.
+  static boolean init(Node node, NodeOptions options) {
+    options.getRaftOptions().setMaxElectionDelayMs(READ_SCAN_MILLIS);
+    boolean started = node.init(options);
+    options.getRaftOptions().setMaxElectionDelayMs(MAX_ELECTION_DELAY_MILLIS);
+    if (started) {
+      node.resetElectionTimeoutMs(options.getElectionTimeoutMs()); // restarts the election timer
+    }
+    return started;
+  }
+
   static PeerId peer(String address) {
     PeerId peer = new PeerId();
     if (!peer.parse(address)) {
@@ -110,7 +124,6 @@ public final class NodeTuning {
     options.setSync(true);
     options.setSyncMeta(true);
     options.setEnableLogEntryChecksum(false); // the log has its own (ADR 0002)
-    options.setMaxElectionDelayMs(MAX_ELECTION_DELAY_MILLIS);
     options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION);
     options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
     options.setOpenStatistics(false);

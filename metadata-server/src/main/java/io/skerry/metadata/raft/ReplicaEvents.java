@@ -46,6 +46,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private final ExecutorService replies;
   private final List<LongConsumer> onLeading = new CopyOnWriteArrayList<>();
   private final List<Runnable> onFollowing = new CopyOnWriteArrayList<>();
+  private final List<Runnable> onChanged = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> onApplied = new CopyOnWriteArrayList<>();
   private final List<ChangeListener> onApplying = new CopyOnWriteArrayList<>();
   private final FeedWaiters feedWaiters = new FeedWaiters();
@@ -115,6 +116,10 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     dispatch(() -> action.accept(applied.get()));
   }
 
+  void onChanged(Runnable action) {
+    onChanged.add(action);
+  }
+
   void onApplying(ChangeListener listener) {
     onApplying.add(listener);
   }
@@ -169,6 +174,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   public void applied(long index, long bytes) {
     applied.set(index);
     feedWaiters.onApplied();
+    onChanged.forEach(Runnable::run);
     if (!onApplied.isEmpty() && appliedNotified.compareAndSet(true, false)) {
       dispatch(this::notifyApplied);
     }

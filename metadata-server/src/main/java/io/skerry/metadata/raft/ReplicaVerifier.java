@@ -84,7 +84,8 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
     this.transport = transport;
     this.replica = replica;
     this.logEnd = end;
-    this.thread = Thread.ofVirtual().name("verify-" + settings.group()).unstarted(this::run);
+    this.thread =
+        Thread.ofPlatform().daemon().name("verify-" + settings.group()).unstarted(this::run);
   }
 
   /// Called when the Raft node has started.
@@ -180,11 +181,16 @@ final class ReplicaVerifier implements PeerGate, AutoCloseable {
     try {
       while (!closed) {
         boolean _ =
-            wakeups.tryAcquire(tryStep() ? BUSY_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            wakeups.tryAcquire(tryStep() ? pauseMillis() : RETRY_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// A replica that has never had a peer is woken by the first message to or from one.
+  private long pauseMillis() {
+    return sent.isEmpty() && !voters.isEmpty() ? IDLE_MILLIS : BUSY_MILLIS;
   }
 
   private boolean tryStep() {

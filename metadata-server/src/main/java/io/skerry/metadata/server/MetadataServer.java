@@ -32,6 +32,7 @@ import io.skerry.metadata.leader.BackgroundTasks;
 import io.skerry.metadata.leader.MetadataScrubber;
 import io.skerry.metadata.leader.PeriodicTaskRunner;
 import io.skerry.metadata.leader.StepDownOnShutdown;
+import io.skerry.metadata.leader.TaskSchedule;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.maintenance.repair.RebalanceMonitor;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
@@ -150,6 +151,7 @@ public final class MetadataServer implements AutoCloseable {
   /// Larger than the largest valid request: 1,000 paths of maximum length.
   private static final long MAX_USER_REQUEST_BYTES = 5 << 20;
 
+  private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final PeerInterceptor peerInterceptor = new PeerInterceptor();
@@ -389,8 +391,11 @@ public final class MetadataServer implements AutoCloseable {
   private PartnerHandlers partnerHandlers(
       HandlerDependencies shared, ClusterHandlers.ClusterStatus clusterView) {
     var handlers = new PartnerHandlers(shared, clusterView.servers(), locationDigest);
-    register(new PeriodicTaskRunner(1))
-        .every(PartnerHandlers.DIGEST_INTERVAL, "locations", handlers::refreshDigest);
+    runner(shared.resolver().groups(), 1)
+        .every(
+            TaskSchedule.afterChanges(PartnerHandlers.DIGEST_INTERVAL),
+            "locations",
+            handlers::refreshDigest);
     return handlers;
   }
 
@@ -400,8 +405,11 @@ public final class MetadataServer implements AutoCloseable {
     Function<String, Channel> channels = address -> transport.peer(config.dialAddress(address));
     var audit = new AuditHandlers(shared.resolver(), auditLog, channels);
     var reports = new ActivityCalls(shared, channels);
-    register(new PeriodicTaskRunner(1))
-        .every(ActivityTracker.REPORT_INTERVAL, "activity", () -> activity.report(reports::send));
+    runner(shared.resolver().groups(), 1)
+        .every(
+            TaskSchedule.always(ActivityTracker.REPORT_INTERVAL),
+            "activity",
+            () -> activity.report(reports::send));
     ServerServiceDefinition peers =
         new ServiceBuilder(PeerServiceGrpc.getServiceDescriptor())
             .unary(PeerServiceGrpc.getReadInlineMethod(), shared.inline()::serve)
@@ -516,8 +524,7 @@ public final class MetadataServer implements AutoCloseable {
     RootGroupCache rootCache = state.rootCache();
     HeartbeatTracker heartbeats = state.heartbeats();
     BackgroundTasks tasks =
-        new BackgroundTasks(
-            groups, rootCache, register(new PeriodicTaskRunner(sizes.backgroundThreads())), clock);
+        new BackgroundTasks(groups, rootCache, runner(groups, sizes.backgroundThreads()), clock);
     NodeMonitor.Rules rules =
         new NodeMonitor.Rules(
             config.nodeLease(),
@@ -538,7 +545,7 @@ public final class MetadataServer implements AutoCloseable {
         new FeedRetention(
             config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
     tasks.startStores(stores, config.incarnation());
-    tasks.startTiering(stores, register(new PeriodicTaskRunner(1)));
+    tasks.startTiering(stores, runner(groups, 1));
     tasks.startKeys(keys);
     tasks.startAntiEntropy(state.antiEntropy());
     tasks.startMacRotation(heartbeats);
@@ -561,10 +568,11 @@ public final class MetadataServer implements AutoCloseable {
     var scheduler = new BackupScheduler(config.node(), groups.root(), directory, source, clock);
     var obstacles = new UploadObstacles(state.rootCache(), state.heartbeats());
     var toStores = new StoreBackupRunner(groups, stores, source, obstacles, clock);
-    PeriodicTaskRunner runner = register(new PeriodicTaskRunner(3));
-    runner.every(Duration.ofSeconds(1), "scheduled backups", scheduler::step);
-    runner.every(Duration.ofSeconds(1), "backup pruning", scheduler::prune);
-    runner.every(Duration.ofSeconds(1), "backups to stores", toStores::step);
+    PeriodicTaskRunner runner = runner(groups, 3);
+    runner.every(
+        new TaskSchedule(SECOND, scheduler::isScheduledHere), "scheduled backups", scheduler::step);
+    runner.every(TaskSchedule.afterChanges(SECOND), "backup pruning", scheduler::prune);
+    runner.every(TaskSchedule.afterChanges(SECOND), "backups to stores", toStores::step);
     return new Backups(scheduler, toStores);
   }
 
@@ -579,8 +587,16 @@ public final class MetadataServer implements AutoCloseable {
                   renewer.step();
                   return true;
                 });
-    register(new PeriodicTaskRunner(1)).every(Duration.ofSeconds(1), "accounts", step::call);
+    var schedule =
+        new TaskSchedule(SECOND, () -> state.rootCache().current().provider().isPresent());
+    runner(state.groups(), 1).every(schedule, "accounts", step::call);
     return provider;
+  }
+
+  private PeriodicTaskRunner runner(LocalGroups groups, int threads) {
+    PeriodicTaskRunner runner = register(new PeriodicTaskRunner(threads));
+    runner.watch(groups);
+    return runner;
   }
 
   private RebalancePlanner.Rule rebalanceRule() {

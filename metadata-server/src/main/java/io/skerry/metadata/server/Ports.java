@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
@@ -108,7 +110,7 @@ final class Ports implements AutoCloseable {
             .permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .executor(handlers);
+            .executor(Runnable::run); // only looks up the method and selects the call's executor
     Set<String> directServices =
         mainServices.directServices().stream()
             .map(service -> service.getServiceDescriptor().getName())
@@ -121,6 +123,9 @@ final class Ports implements AutoCloseable {
             if (directServices.contains(service)) {
               return Runnable::run;
             }
+            if (service.equals(StorageMembershipServiceGrpc.SERVICE_NAME)) {
+              return startingOnEventLoop(handlers);
+            }
             return READER_POOL_SERVICES.contains(service) ? mainServices.readers() : handlers;
           }
         });
@@ -130,6 +135,19 @@ final class Ports implements AutoCloseable {
         .addServices(mainServices.directServices())
         .fallbackHandlerRegistry(mainServices.services().guarded());
     return start(connections.build(builder), listen);
+  }
+
+  /// Returns an executor for one call. The interceptors run on the event loop, as they do for
+  /// direct services, so the request is read without a round trip to another thread.
+  private static Executor startingOnEventLoop(Executor later) {
+    AtomicBoolean started = new AtomicBoolean();
+    return task -> {
+      if (started.getAndSet(true)) {
+        later.execute(task);
+      } else {
+        task.run();
+      }
+    };
   }
 
   Server startJoin(

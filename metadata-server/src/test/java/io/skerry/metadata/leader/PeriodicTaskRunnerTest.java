@@ -9,12 +9,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests the scheduling of periodic and triggered background tasks.
 class PeriodicTaskRunnerTest {
+  private static final TaskSchedule EVERY_SECOND = TaskSchedule.always(Duration.ofSeconds(1));
+
+  private static final Duration HALF_SECOND = Duration.ofMillis(500);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
   private final PeriodicTaskRunner runner = new PeriodicTaskRunner(4);
+  private final SimulatedExecutor time = new SimulatedExecutor();
+  private final PeriodicTaskRunner simulated = new PeriodicTaskRunner(time, time::nanos);
 
   @AfterEach
   void close() {
@@ -25,7 +33,7 @@ class PeriodicTaskRunnerTest {
   void periodicTaskKeepsRunningAfterFailures() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);
     runner.every(
-        Duration.ofMillis(20),
+        TaskSchedule.always(Duration.ofMillis(20)),
         "failing",
         () -> {
           runs.countDown();
@@ -37,7 +45,7 @@ class PeriodicTaskRunnerTest {
   @Test
   void triggeredTaskRunsImmediately() throws InterruptedException {
     Semaphore runs = new Semaphore(0);
-    Runnable trigger = runner.onTrigger("triggered", runs::release);
+    Runnable trigger = runner.onTrigger(EVERY_SECOND, "triggered", runs::release);
     long startNanos = System.nanoTime();
     for (int round = 0; round < 20; round++) {
       runs.drainPermits();
@@ -60,6 +68,7 @@ class PeriodicTaskRunnerTest {
     Semaphore leave = new Semaphore(0);
     Runnable trigger =
         runner.onTrigger(
+            EVERY_SECOND,
             "triggered",
             () -> {
               maxConcurrent.accumulateAndGet(concurrent.incrementAndGet(), Math::max);
@@ -85,6 +94,7 @@ class PeriodicTaskRunnerTest {
     CountDownLatch runs = new CountDownLatch(8);
     Runnable trigger =
         runner.onTrigger(
+            EVERY_SECOND,
             "failing",
             () -> {
               runs.countDown();
@@ -92,5 +102,55 @@ class PeriodicTaskRunnerTest {
             });
     trigger.run();
     assertTrue(runs.await(5, TimeUnit.SECONDS), "retries waited for the regular interval");
+  }
+
+  @Test
+  void quietServerSlowsTasksUntilTheNextChange() {
+    simulated.every(TaskSchedule.afterChanges(HALF_SECOND), "task", () -> {});
+    assertEquals(10, time.advance(TaskSchedule.QUIET_AFTER).runs());
+    var _ = time.advance(MINUTE);
+    assertEquals(6, time.advance(MINUTE).runs());
+
+    simulated.onChange();
+
+    assertEquals(1, time.advance(HALF_SECOND).runs());
+    assertEquals(9, time.advance(HALF_SECOND.multipliedBy(9)).runs());
+  }
+
+  @Test
+  void pollingTasksOfQuietServerShareOneWakeupPerSecond() {
+    simulated.every(TaskSchedule.always(HALF_SECOND), "fast", () -> {});
+    var _ = time.advance(Duration.ofMillis(123));
+    simulated.every(EVERY_SECOND, "regular", () -> {});
+    simulated.every(TaskSchedule.always(Duration.ofSeconds(20)), "slow", () -> {});
+    var _ = time.advance(MINUTE);
+    assertEquals(new SimulatedExecutor.Counts(123, 60), time.advance(MINUTE));
+  }
+
+  @Test
+  void changeJustBeforeTaskIsSlowedIsNotMissed() {
+    AtomicInteger checks = new AtomicInteger();
+    BooleanSupplier changeOnce =
+        () -> {
+          if (checks.incrementAndGet() == 1) {
+            simulated.onChange();
+          }
+          return false;
+        };
+    simulated.every(new TaskSchedule(HALF_SECOND, changeOnce), "task", () -> {});
+    var _ = time.advance(TaskSchedule.QUIET_AFTER);
+    assertEquals(1, checks.get());
+    assertEquals(1, time.advance(HALF_SECOND).runs());
+  }
+
+  @Test
+  void failingTaskIsNotSlowed() {
+    simulated.every(
+        TaskSchedule.afterChanges(HALF_SECOND),
+        "failing",
+        () -> {
+          throw new IllegalStateException("injected failure");
+        });
+    assertEquals(120, time.advance(MINUTE).runs());
   }
 }

@@ -25,7 +25,10 @@ import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.leader.BackgroundTasks;
 import io.skerry.metadata.leader.LinkMonitor;
+import io.skerry.metadata.leader.MetadataScrubber;
 import io.skerry.metadata.leader.PeriodicTaskRunner;
+import io.skerry.metadata.leader.SimulatedExecutor;
+import io.skerry.metadata.leader.TaskSchedule;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.model.Row;
@@ -67,6 +70,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +166,58 @@ final class SingleReplicaTest {
     }
   }
 
+  /// A higher count means a new poll. Prefer [TaskSchedule#afterChanges] for a new task.
+  @Test
+  void idleLeaderPollsLittleAndCommitsNothing() throws Exception {
+    InstantSource clock = InstantSource.system();
+    GroupReplica root = startLeader(settings(0, "skerry-test"));
+    RootGroupCache rows = new RootGroupCache(root, clock);
+    SimulatedExecutor time = new SimulatedExecutor();
+    try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT);
+        AntiEntropyGroups antiEntropy = new AntiEntropyGroups(groups, rows, clock);
+        PeriodicTaskRunner runner = new PeriodicTaskRunner(time, time::nanos)) {
+      runner.watch(groups);
+      groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
+      GroupReplica data = groups.data().getFirst();
+      commitAndNotify(
+          root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
+      BackgroundTasks tasks = new BackgroundTasks(groups, rows, runner, clock);
+      tasks.startGroups(
+          SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO), new FeedRetention(1, 1));
+      tasks.startAntiEntropy(antiEntropy);
+      tasks.startScrub(MetadataScrubber.of(groups, rows));
+      var _ = tasks.startVoters(self);
+      awaitCallbacks(root);
+      awaitCallbacks(data);
+      var _ = time.advance(Duration.ofMinutes(1));
+      long entries = root.lastLogIndex() + data.lastLogIndex();
+
+      assertEquals(new SimulatedExecutor.Counts(1_110, 60), time.advance(Duration.ofMinutes(1)));
+      assertEquals(entries, root.lastLogIndex() + data.lastLogIndex());
+
+      commitAndNotify(data, mapWithBackfillingMember());
+      var _ = time.advance(Duration.ofMillis(500));
+      assertTrue(hasSweep(data), "a change ends the slow schedule");
+    }
+  }
+
+  /// Commits a command and waits for the replica's listeners, which run after the response.
+  private void commitAndNotify(GroupReplica leader, Command command) throws Exception {
+    long before = leader.appliedIndex();
+    AtomicLong notified = new AtomicLong();
+    leader.onApplied(notified::set);
+    awaitCallbacks(leader);
+    commit(leader, command);
+    await().atMost(TestCluster.TIMEOUT).until(() -> notified.get() > before);
+  }
+
+  /// Waits until the replica has delivered its earlier events.
+  private static void awaitCallbacks(GroupReplica leader) throws Exception {
+    CompletableFuture<Long> delivered = new CompletableFuture<>();
+    leader.onLeading(delivered::complete);
+    var _ = delivered.get(30, TimeUnit.SECONDS);
+  }
+
   @Test
   void sweepsAndAntiEntropyDoNotRunWhilePaused() throws Exception {
     InstantSource clock = InstantSource.system();
@@ -182,7 +238,8 @@ final class SingleReplicaTest {
           SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO), new FeedRetention(1, 1));
       tasks.startAntiEntropy(antiEntropyGroups);
       AtomicInteger ticks = new AtomicInteger();
-      runner.every(Duration.ofMillis(500), "tick counter", ticks::incrementAndGet);
+      runner.every(
+          TaskSchedule.always(Duration.ofMillis(500)), "tick counter", ticks::incrementAndGet);
 
       await().atMost(TestCluster.TIMEOUT).until(() -> ticks.get() >= 3);
       assertFalse(hasSweep(data));

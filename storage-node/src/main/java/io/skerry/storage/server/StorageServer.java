@@ -15,6 +15,7 @@ import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
+import io.skerry.daemon.runtime.Ticks;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.proto.health.RefusalCode;
@@ -218,7 +219,7 @@ public final class StorageServer implements Daemon.Server {
         () ->
             connections.sweep(
                 it -> !tls.trusts(it) || RevocationInterceptor.isRevoked(membership, it));
-    var _ = timer.scheduleWithFixedDelay(sweep, 1, 1, TimeUnit.SECONDS);
+    Ticks.schedule(timer, Duration.ofSeconds(1), sweep);
     return connections;
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.storage.traffic;
 
+import io.skerry.daemon.runtime.Ticks;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +24,7 @@ public final class StalledStreamMonitor {
 
   /// Schedules the periodic check.
   public void start(ScheduledExecutorService timer) {
-    var _ = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+    Ticks.schedule(timer, Duration.ofSeconds(1), this::check);
   }
 
   public void add(Stream stream) {

@@ -1,8 +1,6 @@
 package io.skerry.metadata.raft.log;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -14,21 +12,18 @@ final class EntryCache {
   /// Enough for a follower that lags slightly.
   private static final int MAX_ENTRIES = 4;
 
+  /// Does not apply to the last entry, which every heartbeat fetches.
   private static final int MAX_ENTRY_BYTES = 1 << 20;
 
   private final Deque<LogEntry> entries = new ArrayDeque<>();
 
   /// Must be called only after the entry is durable.
   synchronized void add(LogEntry entry) {
-    ByteBuffer data = entry.getData();
-    if (entry.getType() == EntryType.ENTRY_TYPE_DATA
-        && data != null
-        && data.remaining() <= MAX_ENTRY_BYTES) {
-      if (entries.size() == MAX_ENTRIES) {
-        entries.removeLast();
-      }
-      entries.addFirst(copy(entry));
+    entries.removeIf(it -> it.getData() != null && it.getData().remaining() > MAX_ENTRY_BYTES);
+    if (entries.size() == MAX_ENTRIES) {
+      entries.removeLast();
     }
+    entries.addFirst(copy(entry));
   }
 
   synchronized Optional<LogEntry> get(long index) {
@@ -40,7 +35,12 @@ final class EntryCache {
     return Optional.empty();
   }
 
-  /// Must be called before the log is truncated.
+  /// Must be called before the start of the log is truncated.
+  synchronized void removeBefore(long index) {
+    entries.removeIf(it -> it.getId().getIndex() < index);
+  }
+
+  /// Must be called before the end of the log is truncated.
   synchronized void clear() {
     entries.clear();
   }
@@ -49,6 +49,10 @@ final class EntryCache {
     LogEntry copy = new LogEntry(entry.getType());
     copy.setId(entry.getId().copy());
     copy.setData(entry.sliceData());
+    copy.setPeers(entry.getPeers());
+    copy.setOldPeers(entry.getOldPeers());
+    copy.setLearners(entry.getLearners());
+    copy.setOldLearners(entry.getOldLearners());
     return copy;
   }
 }

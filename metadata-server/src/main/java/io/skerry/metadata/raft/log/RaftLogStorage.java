@@ -69,6 +69,7 @@ public final class RaftLogStorage implements LogStorage {
       for (long index : log.configurationIndexes()) {
         loadConfiguration(index, options.getConfigurationManager());
       }
+      Optional.ofNullable(read(log.last())).ifPresent(cache::add);
       return true;
     } catch (IOException | LogEntryCorruptedException | IllegalStateException e) {
       LOG.error("cannot open the Raft log: {}", e.getMessage());
@@ -154,7 +155,7 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
-    cache.clear();
+    cache.removeBefore(firstIndexKept);
     return tryMutate(log -> log.truncateBefore(firstIndexKept));
   }
 

@@ -64,6 +64,10 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     return true;
   }
 
+  synchronized boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
   /// Returns whether the oldest request has timed out.
   synchronized boolean isOverdue(long nowNanos) {
     return !pending.isEmpty()

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -23,7 +24,9 @@ import io.skerry.metadata.raft.lease.ClockReading;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.VoteRequest;
 import io.skerry.metadata.raft.transport.EntryQueue.Append;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +50,8 @@ final class GroupRpcClient implements RpcClient {
 
   private final ConcurrentHashMap<StreamKey, AppendStream> streams = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
+  private final Map<Endpoint, HeartbeatHistory> histories = new ConcurrentHashMap<>();
+  private Duration heartbeatInterval = Duration.ZERO;
   private Supplier<List<String>> otherVoters = List::of;
   private FastestQuorum quorum = new FastestQuorum(List::of);
   private Optional<RaftTransport> transport = Optional.empty();
@@ -66,6 +71,10 @@ final class GroupRpcClient implements RpcClient {
     lease = Optional.of(transportOptions.lease());
     otherVoters = transportOptions.otherVoters();
     quorum = new FastestQuorum(otherVoters);
+    heartbeatInterval =
+        Duration.ofMillis(
+            transportOptions.getElectionTimeoutMs()
+                / transportOptions.getRaftOptions().getElectionHeartbeatFactor());
     transportOptions.transport().register(this);
     return true;
   }
@@ -205,15 +214,33 @@ final class GroupRpcClient implements RpcClient {
             quorum.onStored(peer, term, last);
           }
         };
-    OnceCallback response = new OnceCallback(new Acknowledgement(callback, term, accepted));
+    boolean heartbeat = HeartbeatHistory.isHeartbeat(request);
+    InvokeCallback acknowledgement = new Acknowledgement(callback, term, accepted);
+    OnceCallback response =
+        new OnceCallback(
+            heartbeat ? heartbeatCallback(endpoint, request, acknowledgement) : acknowledgement);
     Append append = new Append(request, List.of(response), timeoutMillis);
-    if (isHeartbeat(request)) {
+    if (heartbeat) {
       sendOnStream(new StreamKey(endpoint, true), append);
     } else {
       queues
           .computeIfAbsent(endpoint, this::newQueue)
           .add(append, quorum.canCommitWithout(peer, term));
     }
+  }
+
+  private InvokeCallback heartbeatCallback(
+      Endpoint peer, AppendEntriesRequest request, InvokeCallback callback) {
+    ThreadId replicator = replicators.map(it -> it.getReplicator(new PeerId(peer, 0))).orElse(null);
+    if (replicator == null) {
+      return callback;
+    }
+    return new HeartbeatCallback(
+        callback,
+        request,
+        histories.computeIfAbsent(peer, _ -> new HeartbeatHistory()),
+        replicator,
+        task -> transport().atNextTick(heartbeatInterval, task));
   }
 
   private EntryQueue newQueue(Endpoint peer) {
@@ -245,6 +272,7 @@ final class GroupRpcClient implements RpcClient {
       AppendStream stream =
           streams.computeIfAbsent(streamKey, key -> AppendStream.open(channel, key.peer()));
       if (stream.send(append)) {
+        transport().onRequestSent();
         return;
       }
       streams.remove(streamKey, stream);
@@ -261,18 +289,17 @@ final class GroupRpcClient implements RpcClient {
   }
 
   /// Fails the streams whose oldest request has timed out.
-  void expire(long nowNanos) {
+  ///
+  /// @return whether any request still awaits its response
+  boolean expire(long nowNanos) {
+    boolean pending = false;
     for (AppendStream stream : streams.values()) {
       if (stream.isOverdue(nowNanos)) {
         stream.fail(new InvokeTimeoutException("AppendEntries request timed out"));
       }
+      pending |= stream.hasPending();
     }
-  }
-
-  /// A probe also has no entries, but it has an empty data field and must stay ordered with
-  /// entries.
-  private static boolean isHeartbeat(AppendEntriesRequest request) {
-    return request.getEntriesCount() == 0 && !request.hasData();
+    return pending;
   }
 
   private RaftTransport transport() {

@@ -32,7 +32,7 @@ final class OnceCallback {
     run(null, failure);
   }
 
-  private void run(@Nullable Message message, @Nullable Throwable failure) {
+  void run(@Nullable Object message, @Nullable Throwable failure) {
     if (!done.compareAndSet(false, true)) {
       return;
     }

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -67,6 +68,7 @@ final class RaftService implements AutoCloseable {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
 
+  private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
   private final PeerGates gates = new PeerGates();
   private final UnreadableSnapshots unreadable;
   private final PingTracker pings;
@@ -118,6 +120,10 @@ final class RaftService implements AutoCloseable {
         RaftMethod.PING_STREAM, ServerCalls.asyncBidiStreamingCall(PingRequests::new));
     service.addMethod(PeerGates.EXCHANGE, ServerCalls.asyncUnaryCall(this::exchange));
     return service.build();
+  }
+
+  void registerNode(String group, RaftNode node) {
+    nodes.put(group, node);
   }
 
   PeerGates gates() {
@@ -302,6 +308,7 @@ final class RaftService implements AutoCloseable {
   private final class AppendRequests implements StreamObserver<Envelope> {
     private final ServerCallStreamObserver<Envelope> responses;
     private final PeerConnection connection;
+    private final HeartbeatHistory history = new HeartbeatHistory();
 
     AppendRequests(StreamObserver<Envelope> responses) {
       this.responses = (ServerCallStreamObserver<Envelope>) responses;
@@ -327,17 +334,28 @@ final class RaftService implements AutoCloseable {
         return;
       }
       recordAndAdmit(RaftMethod.APPEND_ENTRIES, envelope.message());
+      Optional<AppendEntriesRequest> heartbeat =
+          envelope.message() instanceof AppendEntriesRequest it && HeartbeatHistory.isHeartbeat(it)
+              ? Optional.of(it)
+              : Optional.empty();
       ResponseSink reply =
           new ResponseSink(
               connection,
               response -> {
+                heartbeat.ifPresent(it -> history.onResponse(it, response));
                 synchronized (responses) {
                   responses.onNext(new Envelope(envelope.sequence(), response));
                 }
               });
-      if (!dispatch(RaftMethod.APPEND_ENTRIES, envelope.message(), reply)) {
+      boolean handled = heartbeat.isPresent() && tryHandleIdle(heartbeat.get(), reply);
+      if (!handled && !dispatch(RaftMethod.APPEND_ENTRIES, envelope.message(), reply)) {
         refuse("too busy");
       }
+    }
+
+    private boolean tryHandleIdle(AppendEntriesRequest heartbeat, ResponseSink reply) {
+      RaftNode node = nodes.get(heartbeat.getGroupId());
+      return node != null && history.isIdle(heartbeat) && node.tryHandle(heartbeat, reply);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
+import io.skerry.daemon.runtime.Ticks;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.proto.stored.ReplicaStatus;
 import io.skerry.proto.types.Role;
@@ -29,7 +30,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +45,14 @@ public final class RaftTransport implements AutoCloseable {
   public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
-  private static final int SWEEP_MILLIS = 250;
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(1);
+
+  /// Equal to the default heartbeat interval, so that both share a wake-up.
+  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
+
+  /// Queues heartbeats behind the sweep. A task that becomes the first wakes the timer thread.
+  private static final Duration TICK_OFFSET = Duration.ofNanos(100_000);
+
   private static final int EXCHANGE_SECONDS = 4;
   private static final int FLOW_WINDOW_BYTES = 4 << 20;
 
@@ -61,8 +71,16 @@ public final class RaftTransport implements AutoCloseable {
   private final Map<Endpoint, PingStream> pingStreams = new HashMap<>();
 
   private final ScheduledExecutorService timer;
+  private final AtomicReference<Sweep> sweep = new AtomicReference<>(Sweep.STOPPED);
   private volatile boolean isolated;
   private volatile boolean closed;
+
+  private enum Sweep {
+    STOPPED,
+    SCHEDULED,
+    /// Scheduled, and a request was sent since the last sweep began.
+    NEEDED
+  }
 
   /// @param selfAddress the host:port by which peers identify this server
   /// @param threads number of threads that handle incoming requests
@@ -79,10 +97,7 @@ public final class RaftTransport implements AutoCloseable {
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());
-    var _ =
-        timer.scheduleWithFixedDelay(
-            this::expire, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-    var _ = timer.scheduleWithFixedDelay(this::pingPeers, 1, 1, TimeUnit.SECONDS);
+    schedulePings();
   }
 
   /// Returns the gRPC service. It must be served behind the authorization interceptor.
@@ -98,6 +113,11 @@ public final class RaftTransport implements AutoCloseable {
   /// Registers a group's lease tracker. Must be called before its Raft node starts.
   public void registerLeaseTracker(String group, LeaderLeaseTracker tracker) {
     leases.put(group, tracker);
+  }
+
+  /// Registers a group's Raft node, which then receives idle heartbeats on the event loop.
+  public void registerNode(String group, RaftNode node) {
+    service.registerNode(group, node);
   }
 
   /// Registers a callback for when a peer requests an unreadable snapshot file in this directory.
@@ -226,7 +246,6 @@ public final class RaftTransport implements AutoCloseable {
             .directExecutor()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .flowControlWindow(FLOW_WINDOW_BYTES)
-            .disableRetry()
             .intercept(FormatHeader.sender())
             .build();
     watch(endpoint, channel, ConnectivityState.IDLE);
@@ -264,15 +283,23 @@ public final class RaftTransport implements AutoCloseable {
   /// Pings all peers. Connections between followers are otherwise idle, and an election should not
   /// have to wait for a handshake or discover a dead connection.
   private void pingPeers() {
+    schedulePings();
     try {
       pings
           .startRound(clients.stream().flatMap(client -> client.otherVoters().stream()).toList())
           .forEach(this::ping);
     } catch (RuntimeException e) {
       if (!closed) {
-        LOG.warn("failed to ping peers", e); // keep the periodic task alive
+        LOG.warn("failed to ping peers", e);
       }
     }
+  }
+
+  /// Rounds that were missed during a pause are skipped, because they would count as unanswered.
+  private void schedulePings() {
+    Duration half = PING_INTERVAL.dividedBy(2);
+    long nanos = Ticks.nanosUntilNext(PING_INTERVAL, System.nanoTime() + half.toNanos());
+    schedule(half.plusNanos(nanos), this::pingPeers);
   }
 
   private void ping(String address) {
@@ -300,13 +327,38 @@ public final class RaftTransport implements AutoCloseable {
     }
   }
 
+  /// Runs a short task at the next multiple of the interval.
+  ///
+  /// @throws RejectedExecutionException if the transport is closed
+  ScheduledFuture<?> atNextTick(Duration interval, Runnable task) {
+    long nanos = Ticks.nanosUntilNext(interval) + TICK_OFFSET.toNanos();
+    return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// Starts the sweep for overdue requests, which runs only on a server that sends any.
+  void onRequestSent() {
+    if (sweep.getAndSet(Sweep.NEEDED) == Sweep.STOPPED) {
+      scheduleSweep();
+    }
+  }
+
+  private void scheduleSweep() {
+    schedule(Duration.ofNanos(Ticks.nanosUntilNext(SWEEP_INTERVAL)), this::expire);
+  }
+
   private void expire() {
+    boolean needed = sweep.getAndSet(Sweep.SCHEDULED) == Sweep.NEEDED;
     long now = System.nanoTime();
     try {
-      clients.forEach(client -> client.expire(now));
+      for (GroupRpcClient client : clients) {
+        needed |= client.expire(now);
+      }
     } catch (RuntimeException e) {
-      // keep the periodic task alive
       LOG.warn("failed to expire an append stream", e);
+      needed = true;
+    }
+    if (needed || !sweep.compareAndSet(Sweep.SCHEDULED, Sweep.STOPPED)) {
+      scheduleSweep();
     }
   }
 

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
@@ -19,7 +20,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,12 +42,16 @@ final class RaftLogStorageTest {
     log = new RaftLogStorage(dir, fatalErrors::add, new LatencyHistogram());
   }
 
-  @BeforeEach
-  void fill() {
+  private static LogStorageOptions options() {
     LogStorageOptions options = new LogStorageOptions();
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-    assertTrue(log.init(options));
+    return options;
+  }
+
+  @BeforeEach
+  void fill() {
+    assertTrue(log.init(options()));
     for (long index = 1; index <= ENTRIES; index++) {
       assertTrue(log.appendEntry(entry(index, 1)));
     }
@@ -84,6 +92,42 @@ final class RaftLogStorageTest {
     assertTrue(log.appendEntry(entry(ENTRIES + 1, 1)));
     assertTrue(log.reset(2 * ENTRIES));
     assertNull(log.getEntry(ENTRIES + 1));
+  }
+
+  /// Every heartbeat fetches the last entry, possibly on an event loop.
+  @Test
+  void lastEntryIsNeverReadFromDisk() throws IOException {
+    LogEntry large = entry(ENTRIES + 1, 1);
+    large.setData(ByteBuffer.allocate(2 << 20));
+    assertTrue(log.appendEntry(large));
+    assertCached(log, large);
+
+    LogEntry configuration = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
+    configuration.setId(new LogId(ENTRIES + 2, 1));
+    configuration.setPeers(List.of(new PeerId("127.0.0.1", 1)));
+    assertTrue(log.appendEntry(configuration));
+    assertTrue(log.truncatePrefix(ENTRIES));
+    assertCached(log, configuration);
+
+    log.shutdown();
+    LogStorage reopened = new RaftLogStorage(dir, fatalErrors::add, new LatencyHistogram());
+    assertTrue(reopened.init(options()));
+    assertCached(reopened, configuration);
+    reopened.shutdown();
+  }
+
+  private void assertCached(LogStorage storage, LogEntry entry) throws IOException {
+    Map<Path, byte[]> intact = new HashMap<>();
+    try (Stream<Path> files = Files.list(dir)) {
+      for (Path file : files.toList()) {
+        intact.put(file, Files.readAllBytes(file));
+        Files.write(file, new byte[0]);
+      }
+    }
+    assertEquals(entry, storage.getEntry(entry.getId().getIndex()));
+    for (var file : intact.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
   }
 
   /// Corrupts each byte of the first entry in turn, including its header.

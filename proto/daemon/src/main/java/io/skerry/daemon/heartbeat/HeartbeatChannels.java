@@ -21,6 +21,7 @@ public final class HeartbeatChannels {
   /// (ADR 0011).
   public static NettyChannelBuilder withKeepAlive(NettyChannelBuilder channel) {
     return channel
+        .disableRetry() // the callers retry, and gRPC's support for it adds to every call's cost
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);

@@ -3,6 +3,7 @@ package io.skerry.daemon.heartbeat;
 import io.grpc.Channel;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.daemon.runtime.Ticks;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
@@ -10,6 +11,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// update the list of metadata servers and renew the certificate. Thread-safe.
 public final class HeartbeatClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatClient.class);
-  private static final long INTERVAL_MILLIS = 1_000;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final long STOP_MILLIS = 3_000;
 
   /// Errors that abort startup. A registered node keeps retrying after any error.
@@ -148,7 +150,7 @@ public final class HeartbeatClient implements AutoCloseable {
           return;
         }
         heartbeat();
-      } while (!stopped.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+      } while (!stopped.await(Ticks.nanosUntilNext(INTERVAL), TimeUnit.NANOSECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -33,7 +33,12 @@ public record ServerJvm(Path distribution, ProcessEnvironment environment) {
           "-Dio.netty.leakDetection.level=disabled",
           "-XX:Flags=/dev/null", // or else the JVM looks in the working directory
           "-XX:CompileCommandFile=/dev/null",
-          "-XX:+ExitOnOutOfMemoryError");
+          "-XX:+ExitOnOutOfMemoryError",
+          "-XX:+UnlockDiagnosticVMOptions", // the following keep idle JVM threads asleep
+          "-XX:-G1UseConcRefinement",
+          "-XX:G1PeriodicGCInterval=86400000",
+          "-XX:AsyncDeflationInterval=10000",
+          "-XX:ServiceThreadCleanupInterval=10000");
 
   /// Limits inlining, because a metadata server's deep call chains otherwise take seconds to
   /// recompile whenever the workload changes. Starts with the full heap to reduce GC pauses (ADR

@@ -87,7 +87,6 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
                             ChannelResolver.builderFor(target, ServerNames.ofRole(Role.METADATA)))
                         .sslContext(context)
                         .directExecutor()
-                        .disableRetry()
                         .build()));
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff(); // gRPC's backoff grows to minutes
