@@ -201,7 +201,7 @@ class SyncCommandTest {
       write("a/" + name, "1\n2\n3\n");
     }
     run("sync a @");
-    run(sync);
+    run("sync b @"); // Retains no text, so the merge needs the file's history.
     for (String name : names) {
       write("a/" + name, "a\n2\n3\n");
       write("b/" + name, "1\n2\nb\n");

@@ -142,7 +142,7 @@ final class ReplicaEndpoint implements Endpoint {
     } else if (action instanceof Operation.Write write) {
       require(!expected.isDirectory(), path);
       BlockOutputStream.put(tree, path, write.content().array(), write.attributes());
-      layout = Chunker.split(write.content().array());
+      layout = write.pieces();
     } else if (action instanceof Operation.Link link) {
       require(!expected.isDirectory(), path);
       tree.put(path, Entry.link(StoreCipher.randomId(), link.target(), link.attributes()));

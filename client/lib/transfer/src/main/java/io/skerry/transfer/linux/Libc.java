@@ -161,6 +161,15 @@ public final class Libc {
   private static native long syscall(
       long number, long first, byte[] second, long third, long fourth);
 
+  private static native long syscall(
+      long number, long first, byte[] second, long[] third, long fourth);
+
+  /// Opens a path with `RESOLVE_*` restrictions. Needs Linux 5.6; glibc has no wrapper.
+  public static int openat2(int directory, byte[] path, int flags, int resolve) {
+    long[] how = {flags, 0, resolve};
+    return (int) syscall(437, directory, path, how, (long) how.length * Long.BYTES);
+  }
+
   /// Uses the system call, because glibc exports `mknod` only since version 2.33.
   public static long mknod(byte[] path, int mode, long major, long minor) {
     long device = (minor & 0xff) | major << 8 | (minor & ~0xffL) << 12;

@@ -444,6 +444,11 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   @Override
+  public Optional<byte[]> readEarlier(String path, Entry version) throws IOException {
+    return tree().readEarlier(path, version);
+  }
+
+  @Override
   public Sink create(String path, Entry expected, Attributes attributes, String tag)
       throws IOException {
     return new ClusterSink(tree(), path, expected, attributes, tag);

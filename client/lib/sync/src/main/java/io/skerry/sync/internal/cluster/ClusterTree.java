@@ -1,5 +1,9 @@
 package io.skerry.sync.internal.cluster;
 
+import io.skerry.sync.OfflineException;
+import java.io.InputStream;
+import io.skerry.client.FileReader;
+import io.skerry.client.VersionStatus;
 import io.skerry.client.AclEntry;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.EntryAttributes;
@@ -102,6 +106,25 @@ record ClusterTree(
       throw new StaleEntryException(path);
     }
     return status;
+  }
+
+  /// See [io.skerry.sync.internal.endpoint.Endpoint#readEarlier].
+  Optional<byte[]> readEarlier(String path, Entry version) throws IOException {
+    try {
+      for (VersionStatus earlier : files.versions().list(absolute(path))) {
+        if (entry(earlier.status()).sameVersion(version)) {
+          try (FileReader reader = files.versions().open(absolute(path), earlier.id());
+              InputStream in = reader.stream(0, version.size())) {
+            return Optional.of(in.readAllBytes());
+          }
+        }
+      }
+    } catch (SkerryException e) {
+      if (ClusterErrors.ofEntry(e) instanceof OfflineException offline) {
+        throw offline;
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns a conditional path. A directory's ctime is left out, because its entries change it.

@@ -129,6 +129,14 @@ public interface Endpoint extends Closeable {
     return this::openLatest;
   }
 
+  /// Returns the content of a small file's replaced version, if the tree keeps a history in which
+  /// the user can read it.
+  ///
+  /// @param version an earlier observation of the file that is now at `path`
+  default Optional<byte[]> readEarlier(String path, Entry version) throws IOException {
+    return Optional.empty();
+  }
+
   /// Starts or resumes a file of any size that will replace `expected`.
   ///
   /// @param tag identifies the content; data of an earlier sink with this path and tag is kept. If

@@ -14,7 +14,13 @@ public record Operation(String path, Entry expected, Action action) {
   /// Creates a small file, or replaces a file or link with it.
   ///
   /// @param content backed by an array of exactly the file's bytes; must not be consumed
-  public record Write(ByteBuffer content, Attributes attributes) implements Action {}
+  /// @param pieces the result of [Chunker#split] for the content
+  public record Write(ByteBuffer content, Attributes attributes, Layout pieces) implements Action {
+    /// Hashes the content.
+    public Write(ByteBuffer content, Attributes attributes) {
+      this(content, attributes, Chunker.split(content.array()));
+    }
+  }
 
   /// Creates a symbolic link, or replaces a file or link with it.
   public record Link(String target, Attributes attributes) implements Action {}

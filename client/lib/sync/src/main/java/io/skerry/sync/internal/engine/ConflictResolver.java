@@ -194,14 +194,16 @@ final class ConflictResolver {
     String path = step.path();
     Entry local = step.expected();
     Entry remote = step.source();
-    Optional<byte[]> base = state.content(path).text();
-    if (base.isEmpty()
-        || !step.item().hasBase()
+    if (!step.item().hasBase()
         || !local.isFile()
         || !remote.isFile()
         || restrictions.isLost(path)
         || local.attributes().differsInAccess(remote.attributes())
         || Math.max(local.size(), remote.size()) > TextMerge.MAX_BYTES) {
+      return false;
+    }
+    Optional<byte[]> base = reader.ancestor(step.item());
+    if (base.isEmpty()) {
       return false;
     }
     byte[] ours = ContentHasher.readAll(pair.local(), path, local);

@@ -37,14 +37,9 @@ final class ContentHasher {
   private static final int SECTION_THREADS =
       Math.min(8, Runtime.getRuntime().availableProcessors());
 
-  /// Text is retained for merges that no policy has asked for yet while the state is below this
-  /// size.
-  private static final long SPARE_TEXT_BYTES = 64 << 20;
-
   private final PairContext pair;
   private final PassTracker tracker;
   private final Map<Version, Hashed> cache = new ConcurrentHashMap<>();
-  private final AtomicLong spareTextBytes;
 
   /// The content digest of a file, and its layout on its own side.
   record Hashed(Digest digest, Layout layout) {}
@@ -55,10 +50,9 @@ final class ContentHasher {
     void accept(byte[] bytes, int length) throws IOException;
   }
 
-  ContentHasher(PairContext pair, PassTracker tracker) throws IOException {
+  ContentHasher(PairContext pair, PassTracker tracker) {
     this.pair = pair;
     this.tracker = tracker;
-    spareTextBytes = new AtomicLong(SPARE_TEXT_BYTES - pair.state().size());
   }
 
   static byte[] readAll(Endpoint endpoint, String path, Entry entry) throws IOException {
@@ -303,16 +297,28 @@ final class ContentHasher {
 
   /// Returns `content` if the base should retain it for merges.
   Optional<byte[]> text(Item item, byte[] content) {
-    if (!wantsText(item, content.length) || !TextMerge.isText(content)) {
-      return Optional.empty();
-    }
-    spareTextBytes.addAndGet(-content.length);
-    return Optional.of(content);
+    return wantsText(item, content.length) && TextMerge.isText(content)
+        ? Optional.of(content)
+        : Optional.empty();
   }
 
+  /// Returns the content of a file's base: the retained text or, for a merge policy that was chosen
+  /// later, the version in the remote side's history.
+  Optional<byte[]> ancestor(Item item) throws IOException {
+    Optional<byte[]> retained = pair.state().content(item.path()).text();
+    Entry agreed = item.base().remote();
+    if (retained.isPresent() || !agreed.isFile() || agreed.size() > TextMerge.MAX_BYTES) {
+      return retained;
+    }
+    Optional<byte[]> earlier = pair.remote().readEarlier(item.path(), agreed);
+    tracker.transfer(Side.LOCAL, earlier.isPresent() ? agreed.size() : 0);
+    return earlier.filter(bytes -> Chunker.split(bytes).fingerprint().equals(agreed.digest()));
+  }
+
+  /// Without a merge policy, only the files that have changed are retained. Most never do.
   private boolean wantsText(Item item, long size) {
     return size <= TextMerge.MAX_BYTES
         && (pair.options().conflicts().apply(item.path()) == ConflictPolicy.MERGE
-            || (pair.local().isHashing() && (item.hasBase() || spareTextBytes.get() > 0)));
+            || (pair.local().isHashing() && item.hasBase()));
   }
 }

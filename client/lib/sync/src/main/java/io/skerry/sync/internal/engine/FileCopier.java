@@ -104,13 +104,13 @@ final class FileCopier {
         bytes = ContentHasher.readAll(source, step.path(), entry);
       }
       tracker.advance(0, entry.size());
-      Digest digest = (pair.on(side).isHashing() ? layout : Chunker.split(bytes)).fingerprint();
+      Layout pieces = pair.on(side).isHashing() ? layout : Chunker.split(bytes);
       AgreedContent content =
           AgreedContent.NONE.with(side, layout).withText(reader.text(step.item(), bytes));
       return Optional.of(
           new Ready(
-              new Journal.Prepared(step, digest, content),
-              new Operation.Write(ByteBuffer.wrap(bytes), access.attributes(step))));
+              new Journal.Prepared(step, pieces.fingerprint(), content),
+              new Operation.Write(ByteBuffer.wrap(bytes), access.attributes(step), pieces)));
     }
   }
 

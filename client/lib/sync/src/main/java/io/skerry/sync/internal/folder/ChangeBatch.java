@@ -1,5 +1,7 @@
 package io.skerry.sync.internal.folder;
 
+import java.util.Arrays;
+import java.util.HashMap;
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -62,6 +64,10 @@ final class ChangeBatch {
   private final List<Displacement> intents = new ArrayList<>();
   private final Set<Integer> completed = new HashSet<>();
   private final Set<Entry> displaced = new HashSet<>();
+
+  /// The content of the new files that came in memory, by slot.
+  private final Map<Integer, byte[]> written = new HashMap<>();
+
   private LocalTrash.@Nullable Batch batch;
 
   ChangeBatch(FolderTree tree, LocalTrash trash, FlushSet changed) {
@@ -129,7 +135,7 @@ final class ChangeBatch {
     }
     for (int slot : completed) {
       if (outcomes[slot] instanceof Outcome.Applied applied && applied.entry().isFile()) {
-        outcomes[slot] = new Outcome.Applied(confirm(paths.get(slot), applied), applied.layout());
+        outcomes[slot] = new Outcome.Applied(confirm(slot, paths.get(slot), applied), applied.layout());
       }
     }
     return List.of(outcomes);
@@ -155,16 +161,22 @@ final class ChangeBatch {
   }
 
   /// Returns a written file's entry, with its stamp only if no other write can share that stamp.
-  private Entry confirm(String path, Outcome.Applied written) {
-    Entry entry = written.entry();
+  /// A write in the clock tick of the rename leaves the ctime unchanged, so the file is checked
+  /// after that tick: against its bytes if they are at hand, else by its mtime or its digest.
+  private Entry confirm(int slot, String path, Outcome.Applied applied) {
+    Entry entry = applied.entry();
+    byte[] bytes = written.get(slot);
     try (Descriptor parent = tree.openParent(path)) {
       Statx status = parent.status(TreePath.name(path));
       if (status.isCoarse() && status.isRacy()) {
         return entry.withoutStamp();
       }
-      boolean trusted = entry.size() > Displacement.MAX_REHASH_BYTES && status.hasDistinctMtime();
-      Entry expected = trusted ? entry : entry.withDigest(written.layout().fingerprint());
+      boolean rehash = bytes == null && !status.hasDistinctMtime();
+      Entry expected = rehash ? entry.withDigest(applied.layout().fingerprint()) : entry;
       try (FileSource source = FileSource.open(parent, TreePath.name(path), expected)) {
+        if (bytes != null && !Arrays.equals(bytes, source.file().read(0, bytes.length))) {
+          return entry.withoutStamp();
+        }
         source.verifyDigest();
       }
       return entry;
@@ -202,7 +214,8 @@ final class ChangeBatch {
             try (Descriptor file = directory.openOrCreate(name)) {
               file.write(0, bytes);
             }
-            return Chunker.split(bytes);
+            written.put(target.slot(), bytes);
+            return write.pieces();
           });
     }
     if (action instanceof Operation.Link link) {

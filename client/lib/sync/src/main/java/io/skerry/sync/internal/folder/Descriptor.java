@@ -43,6 +43,9 @@ final class Descriptor implements AutoCloseable {
   private static final int AT_EMPTY_PATH = 0x1000;
   private static final int RENAME_NOREPLACE = 1;
   private static final int RENAME_EXCHANGE = 2;
+  private static final int RESOLVE_NO_XDEV = 1;
+  private static final int RESOLVE_NO_SYMLINKS = 4;
+  private static final int RESOLVE_BENEATH = 8;
   private static final int F_SETSIG = 10;
   private static final int F_SETLEASE = 1024;
   private static final int F_DUPFD_CLOEXEC = 1030;
@@ -115,6 +118,14 @@ final class Descriptor implements AutoCloseable {
 
   Descriptor openDirectory(String name) throws ErrnoException {
     return openAt(name, O_DIRECTORY);
+  }
+
+  /// Opens a directory at any depth below this one in one call, following no link and crossing no
+  /// mount point in any component. Returns empty on any failure, also if the kernel lacks the call.
+  Optional<Descriptor> tryOpenBeneath(String directory) throws ErrnoException {
+    int resolve = RESOLVE_NO_XDEV | RESOLVE_NO_SYMLINKS | RESOLVE_BENEATH;
+    int result = Libc.openat2(number, cString(directory), O_DIRECTORY | Libc.O_CLOEXEC, resolve);
+    return result < 0 ? Optional.empty() : Optional.of(new Descriptor(result, pathOf(directory)));
   }
 
   Descriptor create(String name) throws ErrnoException {

@@ -78,11 +78,16 @@ final class FileNames {
   /// Returns whether a name that a lookup has found is stored in this spelling. Lists the directory
   /// only if another spelling is found too.
   static boolean isExact(Descriptor directory, String name) throws IOException {
+    return !isAmbiguous(directory, name) || directory.names().contains(name);
+  }
+
+  /// Returns whether a lookup of a name may have found another spelling.
+  static boolean isAmbiguous(Descriptor directory, String name) throws IOException {
     boolean ambiguous = name.indexOf('~') > 0 && SHORT_NAME.matcher(name).matches();
     for (String other : spellings(name)) {
       ambiguous = ambiguous || (!other.equals(name) && directory.status(other).exists());
     }
-    return !ambiguous || directory.names().contains(name);
+    return ambiguous;
   }
 
   private static List<String> spellings(String name) {

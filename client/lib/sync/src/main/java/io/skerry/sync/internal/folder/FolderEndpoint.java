@@ -137,6 +137,7 @@ public final class FolderEndpoint implements Endpoint {
     if (tree == null) {
       return "missing";
     }
+    tree.forgetChecks();
     try (Descriptor current = Descriptor.openRoot(root)) {
       Statx status = current.status();
       if (!status.isSameInode(tree.root().status())) {

@@ -1,5 +1,7 @@
 package io.skerry.sync.internal.folder;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -15,12 +17,21 @@ import java.util.List;
 import java.util.Map;
 
 /// Resolves and observes paths without leaving the folder. Thread-safe.
+///
+/// Every call resolves its path from the root, so no operation follows a link or reaches a
+/// directory that has been moved away. Checking a directory's name and contents takes five system
+/// calls. Once that is done, the kernel resolves its whole path in one.
 final class FolderTree {
+  private static final int MAX_CHECKED = 16_384;
   private static final String NOT_UTF8 = "the name is not valid UTF-8";
   private static final String RESERVED = "the name is reserved for the state of a synced folder";
 
   private final Descriptor root;
   private final Statx rootStatus;
+
+  /// The directories that were checked together with their ancestors, by path. Those whose path has
+  /// other spellings on this disk are left out, because the kernel would accept any of them.
+  private final Map<String, Statx> checked = new ConcurrentHashMap<>();
 
   FolderTree(Descriptor root) throws IOException {
     this.root = root;
@@ -58,16 +69,40 @@ final class FolderTree {
     return walk(TreePath.parent(path));
   }
 
+  /// Makes later calls check each directory again.
+  void forgetChecks() {
+    checked.clear();
+  }
+
   private Descriptor walk(String path) throws IOException {
-    Descriptor current = root.openDirectory(".");
-    if (!path.isEmpty()) {
-      for (String name : path.split("/", -1)) {
-        try (Descriptor parent = current) {
-          current = enter(parent, name);
-        }
+    if (path.isEmpty()) {
+      return root.openDirectory(".");
+    }
+    Optional<Descriptor> known = reopen(path);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    try (Descriptor parent = walk(TreePath.parent(path))) {
+      return enter(parent, TreePath.name(path));
+    }
+  }
+
+  /// Opens a directory if the path still leads to the inode that was checked.
+  private Optional<Descriptor> reopen(String path) throws IOException {
+    Statx known = checked.get(path);
+    Optional<Descriptor> found = known == null ? Optional.empty() : root.tryOpenBeneath(path);
+    if (known == null || found.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean same = false;
+    try {
+      same = found.get().status().isSameInode(known);
+      return same ? found : Optional.empty();
+    } finally {
+      if (!same) {
+        found.get().close();
       }
     }
-    return current;
   }
 
   private Descriptor enter(Descriptor parent, String name) throws IOException {
@@ -80,15 +115,23 @@ final class FolderTree {
           : e;
     }
     try {
-      if (!FileNames.isExact(parent, name)) {
+      boolean ambiguous = FileNames.isAmbiguous(parent, name);
+      if (ambiguous && !parent.names().contains(name)) {
         throw new StaleEntryException(parent.pathOf(name));
       }
-      Entry entry = describe(child, "", child.status());
+      Statx status = child.status();
+      Entry entry = describe(child, "", status);
       if (entry.isAbsent()) {
         throw new StaleEntryException(parent.pathOf(name));
       }
       if (!entry.isDirectory()) {
         throw new FileSystemException(parent.pathOf(name), null, entry.detail());
+      }
+      if (!ambiguous && (parent.pathOf("").isEmpty() || checked.containsKey(parent.pathOf("")))) {
+        if (checked.size() >= MAX_CHECKED) {
+          forgetChecks();
+        }
+        checked.put(child.pathOf(""), status);
       }
       return child;
     } catch (IOException e) {

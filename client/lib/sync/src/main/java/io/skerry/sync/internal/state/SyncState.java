@@ -172,12 +172,6 @@ public final class SyncState implements Closeable {
     return database.number("SELECT count(*) FROM base WHERE file = 1");
   }
 
-  /// Returns the used size of the database in bytes.
-  public long size() throws IOException {
-    return (database.number("PRAGMA page_count") - database.number("PRAGMA freelist_count"))
-        * database.number("PRAGMA page_size");
-  }
-
   private Map<String, Entries> selectBase(String condition, Object... arguments)
       throws IOException {
     Map<String, Entries> result = new HashMap<>();

@@ -129,6 +129,35 @@ class ConflictHandlingTest extends TwoClientFixture {
   }
 
   @Test
+  void textIsRetainedOnlyAfterAChange() throws IOException {
+    for (SimulatedClient client : List.of(laptop, desktop)) {
+      assertTrue(client.state.content("f").text().isEmpty());
+    }
+    laptop.disk.write("f", "new");
+    converge();
+    for (SimulatedClient client : List.of(laptop, desktop)) {
+      assertTrue(client.state.content("f").text().isPresent());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a m z,1", "A m z,0", "'',0"})
+  void aLaterMergePolicyUsesOnlyTheTrueAncestorFromHistory(String history, int merged)
+      throws IOException {
+    cluster.write("text", "a\nm\nz");
+    converge();
+    laptop.restart(laptop.options.withConflicts(path -> ConflictPolicy.MERGE));
+    if (!history.isEmpty()) {
+      laptop.remote.history.put("text", history.replace(' ', '\n'));
+    }
+    laptop.disk.write("text", "A\nm\nz");
+    cluster.write("text", "a\nm\nZ");
+    assertEquals(merged, laptop.sync().merged());
+    assertEquals(merged == 1 ? "A\nm\nZ" : "a\nm\nZ", converge().get("text"));
+    assertEquals(merged == 1 ? List.of() : List.of("A\nm\nz"), copiesOf("text"));
+  }
+
+  @Test
   void manualPolicyLeavesBothSides() throws IOException {
     assertEquals(List.of("CONFLICT f"), problems(provokeConflict(ConflictPolicy.MANUAL)));
     assertEquals("mine", laptop.disk.read("f"));

@@ -49,6 +49,9 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   Interceptor interceptor = Interceptor.NONE;
   final List<String> retained = new ArrayList<>();
 
+  /// What [#readEarlier] returns, by path.
+  final Map<String, String> history = new HashMap<>();
+
   /// File content read and written, in bytes.
   long traffic;
 
@@ -287,6 +290,11 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   public void flush() throws IOException {
     enter("flush", "");
     tree.flush();
+  }
+
+  @Override
+  public Optional<byte[]> readEarlier(String path, Entry version) {
+    return Optional.ofNullable(history.get(path)).map(text -> text.getBytes(ISO_8859_1));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.folder;
 
+import io.skerry.sync.internal.endpoint.Outcome;
 import static io.skerry.sync.internal.folder.TestFolder.ATTRIBUTES;
 import static io.skerry.sync.internal.folder.TestFolder.content;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -183,6 +184,27 @@ class FolderEndpointTest {
     assertThrows(StaleEntryException.class, () -> folder.endpoint.list("d"));
     assertThrows(StaleEntryException.class, () -> folder.apply("d/f", file, DELETE));
     assertEquals("x", folder.read("sibling/f"));
+  }
+
+  @Test
+  void aCheckedDirectoryIsNotUsedAfterItsPathHasChanged() throws Exception {
+    Entry file = folder.write("a/b/c/f", "x");
+    folder.shell("mv a ../outside");
+    assertThrows(StaleEntryException.class, () -> folder.apply("a/b/c/f", file, DELETE));
+    folder.shell("mv ../outside moved; ln -s moved a");
+    assertThrows(StaleEntryException.class, () -> folder.apply("a/b/c/f", file, DELETE));
+    folder.shell("rm a; mkdir -p a/b/c a/.skerry-sync");
+    assertThrows(IOException.class, () -> folder.apply("a/b/c/g", Entry.ABSENT, content("x")));
+    assertEquals("moved/b/c/f", folder.shell("find a moved -type f"));
+  }
+
+  @Test
+  void aWrittenFileIsNotHashedAgain() throws Exception {
+    Layout unrelated = Chunker.split(new byte[] {1}); // Any hash pass would notice.
+    Operation.Action write = new Operation.Write(content("new").content(), ATTRIBUTES, unrelated);
+    List<Outcome> outcomes =
+        folder.endpoint.apply(List.of(new Operation("f", Entry.ABSENT, write)));
+    assertEquals(List.of(new Outcome.Applied(folder.endpoint.stat("f"), unrelated)), outcomes);
   }
 
   @Test
