@@ -1,5 +1,6 @@
 package io.skerry.storage.chunk;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A chunk write in progress. Memory use is independent of the chunk's size. Not thread-safe.
@@ -14,7 +15,13 @@ public interface ChunkWrite extends AutoCloseable {
   /// durable.
   CompletableFuture<ChunkRecord> commit(int length, int checksum);
 
-  /// Discards the written blocks unless [#commit] was called.
+  /// Writes the whole chunk when `group` is submitted. Replaces [#append] and [#commit].
+  ///
+  /// @param blocks not copied; their buffers may be reused only after the future has succeeded
+  CompletableFuture<ChunkRecord> commitWith(
+      CommitGroup group, List<EncryptedBlock> blocks, int length, int checksum);
+
+  /// Discards the written blocks unless the chunk was committed.
   @Override
   void close();
 }

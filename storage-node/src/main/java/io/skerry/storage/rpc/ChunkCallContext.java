@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// The dependencies and checks shared by all chunk service calls.
 ///
 /// @param writes permits for streaming writes, held for as long as the sender takes
-/// @param puts separate permits for single-message writes, so that slow streams do not delay them
+/// @param puts separate permits for batches of small chunks, so that slow streams do not delay them
 /// @param workers a bounded pool of platform threads; calls access the store only on these
 public record ChunkCallContext(
     ChunkStore store,

@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
@@ -36,7 +37,7 @@ public final class ChunkServiceEndpoint implements BindableService {
     return ServerServiceDefinition.builder(ChunkServiceGrpc.SERVICE_NAME)
         .addMethod(BulkMethods.write(), ServerCalls.asyncClientStreamingCall(this::write))
         .addMethod(BulkMethods.relay(), ServerCalls.asyncBidiStreamingCall(this::relay))
-        .addMethod(BulkMethods.put(), ServerCalls.asyncUnaryCall(this::put))
+        .addMethod(BulkMethods.put(), ServerCalls.asyncBidiStreamingCall(this::put))
         .addMethod(BulkMethods.renewReceipt(), ServerCalls.asyncUnaryCall(this::renewReceipt))
         .addMethod(BulkMethods.read(), ServerCalls.asyncServerStreamingCall(this::read))
         .build();
@@ -63,9 +64,12 @@ public final class ChunkServiceEndpoint implements BindableService {
     return call;
   }
 
-  private void put(BulkMessage<PutRequest> request, StreamObserver<Receipt> responses) {
-    new PutCall(context, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) responses)
-        .begin(request);
+  private StreamObserver<BulkMessage<PutRequest>> put(StreamObserver<PutReply> responses) {
+    PutCall call =
+        new PutCall(
+            context, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<PutReply>) responses);
+    call.begin();
+    return call;
   }
 
   private void renewReceipt(RenewReceiptRequest request, StreamObserver<Receipt> responses) {

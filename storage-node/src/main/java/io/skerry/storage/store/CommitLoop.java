@@ -1,9 +1,8 @@
 package io.skerry.storage.store;
 
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.CommitGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,7 @@ import org.rocksdb.RocksDBException;
 
 /// Group commit: a single thread appends the queued small chunks to one segment and syncs it, and
 /// then writes their rows and all other queued changes in one synced batch.
-final class CommitLoop implements AutoCloseable {
+final class CommitLoop implements CommitGroup.Log, AutoCloseable {
   private static final int MAX_WAITING = 1_024;
   private static final int MAX_BATCH_BYTES = 8 << 20;
 
@@ -34,14 +33,23 @@ final class CommitLoop implements AutoCloseable {
   }
 
   private sealed interface Pending {
-    CompletableFuture<Void> done();
+    void fail(RuntimeException reason);
   }
 
-  private record PendingChange(Change change, CompletableFuture<Void> done) implements Pending {}
+  private record PendingChange(Change change, CompletableFuture<Void> done) implements Pending {
+    @Override
+    public void fail(RuntimeException reason) {
+      done.completeExceptionally(reason);
+    }
+  }
 
-  private record PendingChunk(
-      ChunkRecord chunk, List<EncryptedBlock> blocks, CompletableFuture<Void> done)
-      implements Pending {}
+  /// Takes one place in the queue, so that a few batches cannot fill it.
+  private record PendingChunks(List<CommitGroup.Entry> entries) implements Pending {
+    @Override
+    public void fail(RuntimeException reason) {
+      entries.forEach(entry -> entry.done().completeExceptionally(reason));
+    }
+  }
 
   CommitLoop(ChunkDatabase database, Segments segments) {
     this.database = database;
@@ -52,15 +60,17 @@ final class CommitLoop implements AutoCloseable {
   /// Queues a change. The future completes when it is durable, or fails with a {@link
   /// ChunkRefusedException}.
   CompletableFuture<Void> submit(Change change) {
-    return enqueue(new PendingChange(change, new CompletableFuture<>()));
+    PendingChange pending = new PendingChange(change, new CompletableFuture<>());
+    enqueue(pending);
+    return pending.done();
   }
 
-  /// Queues a small chunk together with its blocks.
-  CompletableFuture<Void> submit(ChunkRecord chunk, List<EncryptedBlock> blocks) {
-    return enqueue(new PendingChunk(chunk, blocks, new CompletableFuture<>()));
+  @Override
+  public void submit(List<CommitGroup.Entry> chunks) {
+    enqueue(new PendingChunks(chunks));
   }
 
-  private CompletableFuture<Void> enqueue(Pending pending) {
+  private void enqueue(Pending pending) {
     if (!queue.offer(pending)) {
       fail(
           List.of(pending),
@@ -71,7 +81,6 @@ final class CommitLoop implements AutoCloseable {
           List.of(pending),
           new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     }
-    return pending.done();
   }
 
   int queued() {
@@ -93,18 +102,18 @@ final class CommitLoop implements AutoCloseable {
 
   private void commitBatch(Pending first) {
     List<PendingChange> changes = new ArrayList<>();
-    List<PendingChunk> chunks = new ArrayList<>();
+    List<CommitGroup.Entry> chunks = new ArrayList<>();
     long bytes = 0;
     Pending next = first;
     while (next != null && !next.equals(END)) {
       switch (next) {
         case PendingChange change -> changes.add(change);
-        case PendingChunk chunk -> {
-          chunks.add(chunk);
-          bytes += chunk.chunk().length();
+        case PendingChunks group -> {
+          chunks.addAll(group.entries());
+          bytes += group.entries().stream().mapToLong(it -> it.chunk().length()).sum();
         }
       }
-      boolean full = bytes >= MAX_BATCH_BYTES || changes.size() + chunks.size() == MAX_WAITING;
+      boolean full = bytes >= MAX_BATCH_BYTES || changes.size() + chunks.size() >= MAX_WAITING;
       next = full ? null : queue.poll();
     }
     Optional<SegmentWriter> segment = chunks.isEmpty() ? Optional.empty() : append(chunks, changes);
@@ -119,13 +128,14 @@ final class CommitLoop implements AutoCloseable {
   /// chunks, so that deletions succeed on a full disk.
   ///
   /// @return the segment to release once the rows are committed
-  private Optional<SegmentWriter> append(List<PendingChunk> chunks, List<PendingChange> changes) {
+  private Optional<SegmentWriter> append(
+      List<CommitGroup.Entry> chunks, List<PendingChange> changes) {
     Optional<SegmentWriter> segment = Optional.empty();
     try {
       SegmentWriter writer = segments.acquire();
       segment = Optional.of(writer);
       List<PendingChange> rows = new ArrayList<>();
-      for (PendingChunk pending : chunks) {
+      for (CommitGroup.Entry pending : chunks) {
         writer.append(pending.blocks());
         StoredChunk stored = new StoredChunk(pending.chunk(), writer.endChunk());
         rows.add(new PendingChange(update -> update.add(stored), pending.done()));
@@ -133,7 +143,7 @@ final class CommitLoop implements AutoCloseable {
       writer.sync();
       changes.addAll(rows);
     } catch (RuntimeException e) {
-      fail(chunks, e);
+      fail(List.of(new PendingChunks(chunks)), e);
     }
     return segment;
   }
@@ -162,7 +172,7 @@ final class CommitLoop implements AutoCloseable {
         cause instanceof ChunkRefusedException
             ? cause
             : new ChunkRefusedException(ErrorCode.INTERNAL, "a write failed: " + cause, cause);
-    writes.forEach(pending -> pending.done().completeExceptionally(reason));
+    writes.forEach(pending -> pending.fail(reason));
   }
 
   /// Commits the queued writes and stops the thread.

@@ -5,6 +5,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
+import io.skerry.storage.chunk.CommitGroup;
 import io.skerry.storage.chunk.EncryptedBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,15 +60,29 @@ final class RocksChunkWrite implements ChunkWrite {
   @Override
   public CompletableFuture<ChunkRecord> commit(int length, int checksum) {
     requireUnfinished();
-    var chunk = new ChunkRecord(key, length, checksum, blockBytes, epoch, store.clockMillis());
-    CompletableFuture<Void> done;
-    if (segment.isPresent()) {
-      StoredChunk stored = new StoredChunk(chunk, segment.get().endChunk());
-      segment.get().sync();
-      done = submitAndRelease(segment.get(), update -> update.add(stored));
-    } else {
-      done = store.commits().submit(chunk, buffered);
+    if (segment.isEmpty()) {
+      CommitGroup alone = new CommitGroup();
+      CompletableFuture<ChunkRecord> done = commitWith(alone, buffered, length, checksum);
+      alone.submit();
+      return done;
     }
+    var chunk = new ChunkRecord(key, length, checksum, blockBytes, epoch, store.clockMillis());
+    StoredChunk stored = new StoredChunk(chunk, segment.get().endChunk());
+    segment.get().sync();
+    return finish(chunk, submitAndRelease(segment.get(), update -> update.add(stored)));
+  }
+
+  @Override
+  public CompletableFuture<ChunkRecord> commitWith(
+      CommitGroup group, List<EncryptedBlock> blocks, int length, int checksum) {
+    requireUnfinished();
+    var chunk = new ChunkRecord(key, length, checksum, blockBytes, epoch, store.clockMillis());
+    var entry = new CommitGroup.Entry(chunk, blocks, new CompletableFuture<>());
+    group.add(store.commits(), entry);
+    return finish(chunk, entry.done());
+  }
+
+  private CompletableFuture<ChunkRecord> finish(ChunkRecord chunk, CompletableFuture<Void> done) {
     finished = true;
     return done.whenComplete((_, _) -> store.release(key)).thenApply(_ -> chunk);
   }

@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.Capability;
@@ -57,11 +58,19 @@ final class P5RevokedStreamTest {
                 .read(ReadRequest.newBuilder().setCapability(ChunkMessages.proof(read)).build());
         reading.next();
 
-        metadata.revoke("alice");
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .untilAsserted(() -> assertRevoked(() -> alice.read(read, 0, 1)));
+        PutRequest put =
+            TestChunkClient.request(
+                capability(metadata, 3, ChunkOperation.WRITE), TestChunk.random(2, BLOCK, BLOCK));
+        Runnable revoke =
+            () -> {
+              alice.read(read, 0, 1); // ensures that the put has reached the node
+              metadata.revoke("alice");
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .untilAsserted(() -> assertRevoked(() -> alice.read(read, 0, 1)));
+            };
 
+        assertRevoked(() -> alice.put(List.of(put), revoke));
         assertRevoked(() -> reading.forEachRemaining(frame -> {}));
         assertRevoked(
             () -> TestChunkClient.await(writing.send(chunk).end(chunk.length(), chunk.checksum())));

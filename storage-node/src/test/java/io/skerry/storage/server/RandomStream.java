@@ -5,17 +5,21 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.EncryptedBlockBatch;
+import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
+import io.skerry.proto.rpc.PutResult;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.testing.TestChunk;
@@ -196,7 +200,11 @@ final class RandomStream {
                 method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)),
             new StreamObserver<>() {
               @Override
-              public void onNext(byte[] response) {}
+              public void onNext(byte[] response) {
+                if ("Put".equals(method.getBareMethodName())) {
+                  putFailure(response).ifPresent(it -> result.complete(Optional.of(it)));
+                }
+              }
 
               @Override
               public void onError(Throwable failure) {
@@ -211,6 +219,17 @@ final class RandomStream {
     messages.forEach(requests::onNext);
     requests.onCompleted();
     return result.join();
+  }
+
+  private static Optional<Throwable> putFailure(byte[] response) {
+    try {
+      return PutReply.parseFrom(response).getResultsList().stream()
+          .filter(PutResult::hasFailure)
+          .findFirst()
+          .map(it -> ErrorTrailer.exception(Status.UNKNOWN, it.getFailure()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

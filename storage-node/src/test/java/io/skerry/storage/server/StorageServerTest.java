@@ -1,5 +1,7 @@
 package io.skerry.storage.server;
 
+import static io.skerry.storage.testing.TestChunkClient.message;
+import static io.skerry.storage.testing.TestChunkClient.request;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,12 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.PutRequest;
+import io.skerry.proto.rpc.PutResult;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
@@ -40,11 +46,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -164,6 +173,75 @@ final class StorageServerTest {
         ErrorCode.CHUNK_CONFLICT,
         () -> alice.put(write(id), TestChunk.random(22, 3 * BLOCK + 9, BLOCK)));
     assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.put(read(newChunk()), chunk));
+  }
+
+  @Test
+  void chunksOfOnePutShareTwoSyncs() throws Exception {
+    TestChunk chunk = TestChunk.random(24, 32 << 10, BLOCK);
+    List<PutRequest> batch =
+        Stream.generate(() -> request(write(newChunk()), chunk)).limit(128).toList();
+    double before = syncs();
+
+    assertEquals(128, alice.put(batch).stream().filter(PutResult::hasReceipt).count());
+    assertEquals(2, syncs() - before, "one for the segment and one for the index");
+  }
+
+  private double syncs() throws Exception {
+    return get("/metrics")
+        .lines()
+        .filter(line -> line.startsWith("skerry_storage_disk_sync_duration_seconds_count"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
+  @Test
+  void p5_eachChunkOfAPutSucceedsOrFailsAlone() {
+    TestChunk chunk = TestChunk.random(25, 3 * BLOCK, BLOCK);
+    ChunkId stored = newChunk();
+    alice.put(write(stored), chunk);
+    ChunkId split = newChunk();
+    ChunkId rejected = newChunk();
+    PutRequest whole = request(write(split), chunk);
+    PutRequest.Builder corrupt = request(write(rejected), chunk).toBuilder();
+    corrupt.getBlocksBuilder().setChecksums(1, 1);
+    long expiry = System.currentTimeMillis() + 60_000;
+    var bobs =
+        new Capability(
+            rejected, PG, EPOCH, ChunkOperation.WRITE, "user/bob", metadata.nodeId("s1"), expiry);
+
+    List<PutResult> results =
+        alice.put(
+            List.of(
+                corrupt.build(),
+                whole.toBuilder().setBlocks(message(chunk.run(0, 2))).clearEnd().build(),
+                whole.toBuilder().setBlocks(message(chunk.run(2, 1))).clearHeader().build(),
+                whole,
+                request(FakeMembershipService.sign(bobs), chunk),
+                request(write(rejected), chunk).toBuilder().clearEnd().build(),
+                request(write(stored), chunk),
+                request(write(stored), TestChunk.random(26, 3 * BLOCK, BLOCK)),
+                request(write(newChunk()), chunk)));
+
+    assertEquals(
+        "CHECKSUM_MISMATCH ok CHUNK_CONFLICT CAPABILITY_REFUSED INVALID_ARGUMENT ok CHUNK_CONFLICT"
+            + " ok",
+        results.stream()
+            .map(
+                it -> it.hasReceipt() ? "ok" : ErrorCode.ofNumber(it.getFailure().getCode()).name())
+            .collect(Collectors.joining(" ")));
+    assertEquals(chunk.blocks(), alice.read(read(split), 0, 0));
+    assertRejected(ErrorCode.CHUNK_NOT_FOUND, () -> alice.read(read(rejected), 0, 0));
+  }
+
+  @Test
+  void oversizedPutStoresNothing() {
+    ChunkId id = newChunk();
+    PutRequest large = request(write(id), TestChunk.random(27, 16 * BLOCK, BLOCK));
+    PutRequest tiny = request(write(id), TestChunk.random(27, 1, BLOCK));
+
+    assertRejected(ErrorCode.INVALID_ARGUMENT, () -> alice.put(Collections.nCopies(6, large)));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, () -> alice.put(Collections.nCopies(257, tiny)));
+    assertRejected(ErrorCode.CHUNK_NOT_FOUND, () -> alice.read(read(id), 0, 0));
   }
 
   @Test
@@ -321,18 +399,32 @@ final class StorageServerTest {
       try (StorageServer node = StorageServer.start(StorageConfig.read(small.config()));
           TestChunkClient second = new TestChunkClient(small, ca.issue(Role.USER, "alice"))) {
         node.awaitReady();
-        var stub = ChunkServiceGrpc.newBlockingStub(second.channel());
         Callable<Boolean> isRefused =
             () ->
-                errorMessage(() -> stub.put(PutRequest.getDefaultInstance()))
+                errorMessage(() -> second.put(write(newChunk()), PutRequest.getDefaultInstance()))
                     .contains("alice has reached this server's limit on memory");
         try (TestChunkClient first = new TestChunkClient(small, ca.issue(Role.USER, "alice"))) {
           IntStream.range(0, 28).forEach(call -> first.startIncompleteRead());
           await().atMost(Duration.ofMinutes(1)).until(isRefused);
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> !isRefused.call());
+        try (TestChunkClient first = new TestChunkClient(small, ca.issue(Role.USER, "alice"))) {
+          assertOpenPutsAreCharged(first, isRefused);
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> !isRefused.call());
       }
     }
+  }
+
+  private void assertOpenPutsAreCharged(TestChunkClient sender, Callable<Boolean> isRefused)
+      throws Exception {
+    PutRequest large = request(write(newChunk()), TestChunk.random(28, 14 * BLOCK, BLOCK));
+    for (int call = 0; call < 7; call++) {
+      var put = sender.channel().newCall(ChunkServiceGrpc.getPutMethod(), CallOptions.DEFAULT);
+      put.start(new ClientCall.Listener<>() {}, new Metadata());
+      Collections.nCopies(4, large).forEach(put::sendMessage);
+    }
+    await().atMost(Duration.ofMinutes(1)).until(isRefused);
   }
 
   @Test
@@ -345,7 +437,8 @@ final class StorageServerTest {
 
     assertTrue(errorMessage(() -> stub.read(read).next()).contains("too large"));
     assertTrue(
-        errorMessage(() -> stub.put(put)).contains("bytes of non-block fields exceed the limit"));
+        errorMessage(() -> alice.put(List.of(put)))
+            .contains("bytes of non-block fields exceed the limit"));
   }
 
   private static String errorMessage(Executable step) {

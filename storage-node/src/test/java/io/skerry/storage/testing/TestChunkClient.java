@@ -13,7 +13,9 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.EncryptedBlockBatch;
+import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
+import io.skerry.proto.rpc.PutResult;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
@@ -22,6 +24,8 @@ import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.PresentedCapability;
@@ -30,6 +34,7 @@ import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -146,21 +151,67 @@ public final class TestChunkClient implements AutoCloseable {
   ///
   /// @throws io.grpc.StatusRuntimeException if the node returns an error
   public Receipt put(PresentedCapability capability, TestChunk chunk) {
-    return put(
-        capability,
-        PutRequest.newBuilder()
-            .setHeader(WriteHeader.newBuilder().setSha512(true).setBlockBytes(chunk.blockBytes()))
-            .setBlocks(message(chunk.run(0, chunk.blocks().size())))
-            .setEnd(WriteEnd.newBuilder().setLength(chunk.length()).setChecksum(chunk.checksum()))
-            .build());
+    return put(capability, request(capability, chunk));
   }
 
   public Receipt put(PresentedCapability capability, PutRequest request) {
     PutRequest.Builder authorized = request.toBuilder();
     authorized.getHeaderBuilder().setCapability(ChunkMessages.proof(capability));
-    return ChunkServiceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-        .put(authorized.build());
+    PutResult result = put(List.of(authorized.build())).getFirst();
+    if (result.hasFailure()) {
+      ErrorCode code = ErrorCode.ofNumber(result.getFailure().getCode());
+      throw ErrorTrailer.exception(code, result.getFailure().getMessage());
+    }
+    return result.getReceipt();
+  }
+
+  /// Sends one batch and returns its results in the order of the chunks.
+  public List<PutResult> put(List<PutRequest> messages) {
+    return put(messages, () -> {});
+  }
+
+  /// @param beforeEnd runs after the last message, while the stream is still open
+  public List<PutResult> put(List<PutRequest> messages, Runnable beforeEnd) {
+    List<PutResult> results = new CopyOnWriteArrayList<>();
+    CompletableFuture<Receipt> done = new CompletableFuture<>();
+    StreamObserver<PutRequest> requests =
+        ChunkServiceGrpc.newStub(channel)
+            .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+            .put(
+                new StreamObserver<>() {
+                  @Override
+                  public void onNext(PutReply reply) {
+                    results.addAll(reply.getResultsList());
+                  }
+
+                  @Override
+                  public void onError(Throwable failure) {
+                    done.completeExceptionally(failure);
+                  }
+
+                  @Override
+                  public void onCompleted() {
+                    done.complete(Receipt.getDefaultInstance());
+                  }
+                });
+    messages.forEach(requests::onNext);
+    beforeEnd.run();
+    requests.onCompleted();
+    var _ = await(done);
+    return results.stream().sorted(Comparator.comparingInt(PutResult::getIndex)).toList();
+  }
+
+  /// Returns the message that puts a whole chunk.
+  public static PutRequest request(PresentedCapability capability, TestChunk chunk) {
+    return PutRequest.newBuilder()
+        .setHeader(
+            WriteHeader.newBuilder()
+                .setSha512(true)
+                .setCapability(ChunkMessages.proof(capability))
+                .setBlockBytes(chunk.blockBytes()))
+        .setBlocks(message(chunk.run(0, chunk.blocks().size())))
+        .setEnd(WriteEnd.newBuilder().setLength(chunk.length()).setChecksum(chunk.checksum()))
+        .build();
   }
 
   /// Encodes blocks with the generated protobuf code, which the node's custom marshaller must

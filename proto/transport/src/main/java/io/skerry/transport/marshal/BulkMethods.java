@@ -2,6 +2,7 @@ package io.skerry.transport.marshal;
 
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
@@ -33,7 +34,7 @@ public final class BulkMethods {
               ChunkServiceGrpc.getRelayMethod().getResponseMarshaller())
           .build();
 
-  private static final MethodDescriptor<BulkMessage<PutRequest>, Receipt> PUT =
+  private static final MethodDescriptor<BulkMessage<PutRequest>, PutReply> PUT =
       ChunkServiceGrpc.getPutMethod().toBuilder(
               new BulkMarshaller<>(
                   PutRequest.getDefaultInstance(), PutRequest.BLOCKS_FIELD_NUMBER, ARRAYS),
@@ -68,7 +69,7 @@ public final class BulkMethods {
     return RELAY;
   }
 
-  public static MethodDescriptor<BulkMessage<PutRequest>, Receipt> put() {
+  public static MethodDescriptor<BulkMessage<PutRequest>, PutReply> put() {
     return PUT;
   }
 

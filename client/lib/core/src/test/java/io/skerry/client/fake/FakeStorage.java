@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.ChunkServiceGrpc.ChunkServiceImplBase;
 import io.skerry.proto.rpc.EncryptedBlockBatch;
+import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
@@ -21,6 +22,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
   private final AtomicInteger largeReads = new AtomicInteger();
   private final AtomicInteger rejectedWrites = new AtomicInteger();
   private final AtomicInteger corruptionReports = new AtomicInteger();
+  private final List<Integer> puts = Collections.synchronizedList(new ArrayList<>());
   private volatile Behavior behavior = Behavior.HEALTHY;
   private volatile ReadFault readFault = ReadFault.NONE;
   private volatile UnaryOperator<Receipt.Builder> receiptRewriter = UnaryOperator.identity();
@@ -145,6 +148,11 @@ public final class FakeStorage extends ChunkServiceImplBase {
     return chunks.size();
   }
 
+  /// Returns the number of chunks in each `Put` call.
+  public List<Integer> puts() {
+    return List.copyOf(puts);
+  }
+
   public int reads() {
     return reads.get();
   }
@@ -182,11 +190,61 @@ public final class FakeStorage extends ChunkServiceImplBase {
   }
 
   @Override
-  public void put(PutRequest request, StreamObserver<Receipt> response) {
-    ChunkReceiver receiver = new ChunkReceiver(response);
-    receiver.onNext(WriteFrame.newBuilder().setHeader(request.getHeader()).build());
-    receiver.onNext(WriteFrame.newBuilder().setBlocks(request.getBlocks()).build());
-    receiver.onNext(WriteFrame.newBuilder().setEnd(request.getEnd()).build());
+  public StreamObserver<PutRequest> put(StreamObserver<PutReply> response) {
+    List<PutRequest> requests = new ArrayList<>();
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(PutRequest request) {
+        requests.add(request);
+      }
+
+      @Override
+      public void onError(Throwable failure) {}
+
+      @Override
+      public void onCompleted() {
+        storeAll(requests, response);
+      }
+    };
+  }
+
+  private void storeAll(List<PutRequest> requests, StreamObserver<PutReply> response) {
+    PutReply.Builder reply = PutReply.newBuilder();
+    List<ChunkReceiver> receivers = new ArrayList<>();
+    for (PutRequest request : requests) {
+      if (request.hasHeader()) {
+        receivers.add(new ChunkReceiver(new PutResults(receivers.size(), reply)));
+      }
+      ChunkReceiver receiver = receivers.get(receivers.size() - 1);
+      if (request.hasHeader()) {
+        receiver.onNext(WriteFrame.newBuilder().setHeader(request.getHeader()).build());
+      }
+      receiver.onNext(WriteFrame.newBuilder().setBlocks(request.getBlocks()).build());
+      if (request.hasEnd()) {
+        receiver.onNext(WriteFrame.newBuilder().setEnd(request.getEnd()).build());
+      }
+    }
+    puts.add(receivers.size());
+    if (reply.getResultsCount() > 0) {
+      response.onNext(reply.build());
+      response.onCompleted();
+    }
+  }
+
+  /// Adds the outcome of one chunk to a batch's reply.
+  private record PutResults(int index, PutReply.Builder reply) implements StreamObserver<Receipt> {
+    @Override
+    public void onNext(Receipt receipt) {
+      reply.addResultsBuilder().setIndex(index).setReceipt(receipt);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      reply.addResultsBuilder().setIndex(index).setFailure(ErrorTrailer.detail(failure).get());
+    }
+
+    @Override
+    public void onCompleted() {}
   }
 
   /// Receives the frames of one chunk.

@@ -18,7 +18,9 @@ import io.skerry.transport.marshal.BulkMethods;
 import io.skerry.transport.net.Congestion;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +30,12 @@ import java.util.function.Predicate;
 /// One attempt to upload an encrypted chunk to all its replicas in parallel. A replica that fails
 /// or stalls is dropped; the upload continues while a write quorum remains.
 public final class ChunkUpload {
+  /// The largest chunk, in plaintext bytes, that is sent with `Put` instead of being streamed.
+  public static final int MAX_PUT_BYTES = 1 << 20;
+
+  /// The plaintext bytes that fill one `Put` call.
+  public static final int PUT_BATCH_BYTES = PutQueue.MAX_BYTES;
+
   static final long MAX_QUEUE_BYTES = 2L << 20;
 
   private static final int ON_READY_BYTES = 512 * 1024;
@@ -38,6 +46,7 @@ public final class ChunkUpload {
   private final UploadRequirements requirements;
   private final List<ReplicaStream<?>> members = new ArrayList<>();
   private final List<ReplicaStream<WriteFrame>> streams = new ArrayList<>();
+  private final List<PutQueue.Chunk> unsent = new ArrayList<>();
   private final SlowReplicaPolicy policy;
   private int length;
   private int checksum;
@@ -113,30 +122,57 @@ public final class ChunkUpload {
     first.offer(BulkMessage.of(WriteFrame.newBuilder().setHeader(header).build()));
   }
 
-  /// Sends a chunk that fits into one message.
-  public static ChunkUpload put(
+  /// Prepares the upload of a complete chunk of at most [#MAX_PUT_BYTES], directly to each replica.
+  /// Nothing is sent before [#sendPuts].
+  public static ChunkUpload preparePut(
       LocatedChunk located,
       StorageNodeTracker nodes,
       UploadRequirements requirements,
       EncryptedChunk chunk) {
     ChunkUpload upload = new ChunkUpload(located, nodes, requirements);
     upload.complete(chunk.summary());
-    List<ReplicaStream<PutRequest>> calls = new ArrayList<>();
     for (ChunkReplica member : located.members()) {
-      calls.add(new ReplicaStream<>(member, upload));
-    }
-    upload.members.addAll(calls);
-    for (ReplicaStream<PutRequest> call : calls) {
-      PutRequest request =
-          PutRequest.newBuilder()
-              .setHeader(upload.header(call.member()))
-              .setEnd(upload.writeEnd())
-              .build();
-      call.send(
-          nodes.call(call.member(), BulkMethods.put(), CallOptions.DEFAULT),
-          BulkMessage.of(request, chunk.frames().get(0)));
+      ReplicaStream<WriteFrame> replica = new ReplicaStream<>(member, upload);
+      upload.members.add(replica);
+      upload.unsent.add(
+          new PutQueue.Chunk(replica, upload.putMessages(member, chunk.frames()), chunk.length()));
     }
     return upload;
+  }
+
+  private List<BulkMessage<PutRequest>> putMessages(ChunkReplica member, List<BlockRun> frames) {
+    List<BulkMessage<PutRequest>> messages = new ArrayList<>();
+    for (int i = 0; i < frames.size(); i++) {
+      PutRequest.Builder request = PutRequest.newBuilder();
+      if (i == 0) {
+        request.setHeader(header(member));
+      }
+      if (i == frames.size() - 1) {
+        request.setEnd(writeEnd());
+      }
+      messages.add(BulkMessage.of(request.build(), frames.get(i)));
+    }
+    return messages;
+  }
+
+  /// Sends prepared uploads in as few calls as possible, without blocking. Ignores uploads that
+  /// were already sent or are streams. Must be called by the uploads' writer.
+  public static void sendPuts(List<ChunkUpload> uploads) {
+    Map<PutQueue, List<PutQueue.Chunk>> batches = new LinkedHashMap<>();
+    for (ChunkUpload upload : uploads) {
+      for (PutQueue.Chunk chunk : upload.unsent) {
+        chunk.replica().expectReceipt();
+        PutQueue queue = upload.nodes.puts(chunk.replica().member());
+        batches.computeIfAbsent(queue, any -> new ArrayList<>()).add(chunk);
+      }
+      upload.unsent.clear();
+    }
+    batches.forEach(PutQueue::submit);
+  }
+
+  /// Returns whether this is a prepared upload that [#sendPuts] has not sent.
+  public boolean isUnsent() {
+    return !unsent.isEmpty();
   }
 
   private WriteHeader header(ChunkReplica member) {

@@ -1,9 +1,7 @@
 package io.skerry.client.internal.storage;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.ClientCall;
 import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.proto.rpc.Receipt;
@@ -36,6 +34,7 @@ final class ReplicaStream<M extends MessageLite>
   private Optional<ClientCallStreamObserver<BulkMessage<M>>> requests = Optional.empty();
   private Optional<Receipt> receipt = Optional.empty();
   private Optional<String> failure = Optional.empty();
+  private Runnable leaveBatch = () -> {};
   private boolean nodeFault;
   private boolean ended;
   private boolean completed;
@@ -60,14 +59,23 @@ final class ReplicaStream<M extends MessageLite>
     return new ReplicaStream<>(other, upload, Optional.of(this));
   }
 
-  /// Sends the chunk as one message and starts the receipt timeout.
-  void send(ClientCall<BulkMessage<M>, Receipt> call, BulkMessage<M> message) {
+  /// Starts the receipt timeout of a chunk that is passed to a [PutQueue].
+  void expectReceipt() {
     synchronized (upload.monitor()) {
       ended = true;
-      completed = true;
       resetStallTimer();
     }
-    ClientCalls.asyncUnaryCall(call, message, this);
+  }
+
+  /// Records that the chunk is being sent in a batch.
+  ///
+  /// @param cancel runs under the monitor if the upload stops waiting for this replica
+  /// @return false if it has already stopped waiting
+  boolean joinBatch(Runnable cancel) {
+    synchronized (upload.monitor()) {
+      leaveBatch = cancel;
+      return isPending();
+    }
   }
 
   ChunkReplica member() {
@@ -267,6 +275,7 @@ final class ReplicaStream<M extends MessageLite>
   void fail(String reason, boolean faulty) {
     if (recordFailure(reason, faulty)) {
       requests.ifPresent(stream -> stream.cancel(reason, null));
+      leaveBatch.run();
     }
   }
 

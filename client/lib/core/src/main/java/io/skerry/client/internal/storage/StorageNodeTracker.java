@@ -58,6 +58,13 @@ public final class StorageNodeTracker {
     }
   }
 
+  PutQueue puts(ChunkReplica member) {
+    return record(member)
+        .putsByAddress
+        .computeIfAbsent(
+            member.address(), any -> new PutQueue(this, channels.storageLoop(member.name())));
+  }
+
   Congestion congestion(ChunkReplica member) {
     return record(member).congestion;
   }
@@ -189,6 +196,13 @@ public final class StorageNodeTracker {
     return routes;
   }
 
+  /// Returns whether [#routes] saves traffic between sites by using a relay.
+  public boolean relaysToRemoteSite(List<ChunkReplica> members) {
+    return !site.isEmpty()
+        && routes(members).stream()
+            .anyMatch(it -> !it.forwardTo().isEmpty() && !it.first().site().equals(site));
+  }
+
   /// Returns the bytes transferred per node.
   public TransferStatistics statistics() {
     return new TransferStatistics(
@@ -222,6 +236,7 @@ public final class StorageNodeTracker {
     private final String name;
     private final String site;
     private final Congestion congestion;
+    private final Map<String, PutQueue> putsByAddress = new ConcurrentHashMap<>();
     private final AtomicLong suspectUntil = new AtomicLong(System.nanoTime());
     private final LatencyTracker latency = new LatencyTracker(System::nanoTime);
     private final AtomicLong frameAt = new AtomicLong(System.nanoTime());

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -61,6 +62,7 @@ public final class ChannelPool implements AutoCloseable {
 
   private MutualTls tls;
   private final Map<Target, Connection> open = new HashMap<>();
+  private final Map<String, EventLoop> storageLoops = new ConcurrentHashMap<>();
   private final Map<String, Congestion> congestions = new ConcurrentHashMap<>();
 
   /// Channels that use the previous certificate; closed at the next change.
@@ -99,6 +101,15 @@ public final class ChannelPool implements AutoCloseable {
   public ManagedChannel storage(String address, String node) {
     String name = ServerNames.ofNode(Role.STORAGE, node);
     return getOrConnect(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
+  }
+
+  /// Returns the event loop of all connections to a storage node.
+  public ScheduledExecutorService storageLoop(String node) {
+    return loopOf(ServerNames.ofNode(Role.STORAGE, node));
+  }
+
+  private EventLoop loopOf(String serverName) {
+    return storageLoops.computeIfAbsent(serverName, any -> loops.next());
   }
 
   /// Returns the congestion state shared by all connections to a storage node.
@@ -163,7 +174,8 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   private Connection connect(Target target) {
-    EventLoop loop = loops.next();
+    boolean metadata = target.serverName().equals(ServerNames.ofRole(Role.METADATA));
+    EventLoop loop = metadata ? loops.next() : loopOf(target.serverName());
     Congestion congestion = congestionTo(target.serverName());
     ManagedChannel channel =
         builder(target.address(), target.serverName())
@@ -171,10 +183,7 @@ public final class ChannelPool implements AutoCloseable {
             .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.allocator())
             .eventLoopGroup(loop)
-            .intercept(
-                target.serverName().equals(ServerNames.ofRole(Role.METADATA))
-                    ? List.of(trust, clientId)
-                    : List.of())
+            .intercept(metadata ? List.of(trust, clientId) : List.of())
             .sslContext(tlsContext())
             .build();
     return new Connection(tls.reconnectOnChange(channel), new MetadataCaller(channel, loop));

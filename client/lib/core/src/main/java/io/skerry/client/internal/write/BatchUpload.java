@@ -4,10 +4,12 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.rpc.NewChunk;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /// The data of one file in a [FileBatch], from the allocation of its key to its commit.
 final class BatchUpload {
@@ -20,6 +22,7 @@ final class BatchUpload {
   private final boolean inline;
   private final ChunkPreallocator allocator;
   private final ChunkPipeline chunks;
+  private Optional<ChunkUpload> unsent = Optional.empty();
   private List<NewChunk> stored = List.of();
 
   /// @param session the session that owns the handle's key
@@ -38,7 +41,12 @@ final class BatchUpload {
     return inline;
   }
 
-  /// Encrypts and sends the data without waiting for the receipts of its last chunk.
+  /// Returns the upload that [#start] left for a batch, if any. Otherwise [#await] sends it.
+  Optional<ChunkUpload> unsent() {
+    return unsent;
+  }
+
+  /// Encrypts the data and streams it unless it is small. Does not wait for the last receipts.
   void start(ByteBuffer content) throws SkerryException, InterruptedException {
     int length = content.remaining();
     byte[] piece = new byte[Math.min(length, COPY_BYTES)];
@@ -46,13 +54,14 @@ final class BatchUpload {
       PendingChunk chunk = chunks.writableChunk().orElse(null);
       if (chunk == null) {
         chunk = new PendingChunk(context, path, handle, allocator, done);
+        chunk.limitLength(length - done);
         chunks.begin(chunk);
       }
       int count = Math.min(piece.length, length - done);
       content.get(content.position() + done, piece, 0, count);
       done += chunk.append(piece, 0, count);
     }
-    chunks.finishFilling();
+    unsent = chunks.finishUnsent();
   }
 
   /// Waits until the data can be committed.

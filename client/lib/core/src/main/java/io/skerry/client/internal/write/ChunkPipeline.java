@@ -2,6 +2,7 @@ package io.skerry.client.internal.write;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.buffer.MemoryBudget;
+import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.proto.rpc.NewChunk;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,13 @@ final class ChunkPipeline {
       uploading = filling;
       filling = Optional.empty();
     }
+  }
+
+  /// Ends the current chunk, and returns its upload if it can be sent together with others.
+  Optional<ChunkUpload> finishUnsent() throws SkerryException, InterruptedException {
+    return filling.isEmpty() || inline.getAsBoolean()
+        ? Optional.empty()
+        : filling.get().endUnsent();
   }
 
   /// Finishes a chunk by uploading it or preparing it for inline storage.

@@ -11,6 +11,7 @@ import io.skerry.client.internal.namespace.BatchSender;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.MetadataRouter;
+import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.client.internal.storage.Failures;
 import io.skerry.client.internal.time.Backoff;
 import io.skerry.client.spi.WriteDelegation;
@@ -32,7 +33,7 @@ import java.util.function.BooleanSupplier;
 /// Creates many entries on the calling thread (ADR 0016). Each group of entries takes one
 /// allocation, overlapping uploads of the files that are not inline, and a few batch requests.
 public final class FileBatch {
-  private static final int MAX_UPLOADS = 32;
+  private static final int MAX_STREAMS = 32;
   private static final long MAX_BACKOFF_MILLIS = 1_500;
 
   /// Limits a group, so that its grants are used soon after they are issued.
@@ -54,7 +55,15 @@ public final class FileBatch {
   /// @param content empty unless the entry is a regular file
   private record Item(int index, RemotePath path, BatchEntry.Builder message, ByteBuffer content) {}
 
-  private record FileItem(Item item, BatchUpload upload) {}
+  private record FileItem(Item item, BatchUpload upload) {
+    int bytes() {
+      return item.content().remaining();
+    }
+
+    boolean isStreamed() {
+      return upload.unsent().isEmpty();
+    }
+  }
 
   private interface ItemSource {
     Item get(int index) throws SkerryException;
@@ -268,8 +277,12 @@ public final class FileBatch {
   }
 
   private void upload(List<FileItem> files) {
+    long maxBytes = context.budget().bytes() / MEMORY_DIVISOR;
     Deque<FileItem> inFlight = new ArrayDeque<>();
+    List<ChunkUpload> unsent = new ArrayList<>();
     long bytes = 0;
+    long unsentBytes = 0;
+    int streams = 0;
     for (FileItem file : files) {
       run(file, () -> file.upload().start(file.item().content()));
       if (file.upload().isInline()) {
@@ -277,12 +290,25 @@ public final class FileBatch {
         continue;
       }
       inFlight.add(file);
-      bytes += file.item().content().remaining();
-      while (inFlight.size() >= MAX_UPLOADS || bytes > context.budget().bytes() / MEMORY_DIVISOR) {
-        bytes -= inFlight.element().item().content().remaining();
-        await(inFlight.remove());
+      bytes += file.bytes();
+      streams += file.isStreamed() ? 1 : 0;
+      file.upload().unsent().ifPresent(unsent::add);
+      unsentBytes += file.bytes();
+      boolean full = bytes > maxBytes || streams >= MAX_STREAMS;
+      if (full || unsentBytes >= ChunkUpload.PUT_BATCH_BYTES) {
+        ChunkUpload.sendPuts(unsent);
+        unsent.clear();
+        unsentBytes = 0;
+      }
+      // Freeing half of the window lets the next files form a batch again.
+      while (full && (bytes > maxBytes / 2 || streams > MAX_STREAMS / 2)) {
+        FileItem oldest = inFlight.remove();
+        bytes -= oldest.bytes();
+        streams -= oldest.isStreamed() ? 1 : 0;
+        await(oldest);
       }
     }
+    ChunkUpload.sendPuts(unsent);
     inFlight.forEach(this::await);
   }
 

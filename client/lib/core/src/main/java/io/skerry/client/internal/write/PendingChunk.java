@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A chunk being written, containing one file range or several short ones. Its ciphertext is
 /// buffered until a write quorum acknowledges it, so that it can be re-encrypted and stored
-/// elsewhere under a new ID. A single-frame chunk is sent in one message.
+/// elsewhere under a new ID. A small chunk is sent when it ends, in a batch with others.
 public final class PendingChunk {
   /// Size of a network frame; under half a G1 region on a small heap, to avoid humongous
   /// allocations.
@@ -49,6 +49,7 @@ public final class PendingChunk {
   private byte[] buffer = new byte[0];
   private int bufferedBytes;
   private int limit;
+  private int maxLength = Integer.MAX_VALUE;
   private boolean packed;
   private boolean ended;
   private boolean inline;
@@ -77,7 +78,12 @@ public final class PendingChunk {
   private int chunkLimit() {
     int affordable = (int) Math.min(Integer.MAX_VALUE, context.budget().bytes() / 2);
     int maxBytes = Math.min(handle.chunkBytes(), affordable);
-    return Math.max(1, maxBytes / handle.blockBytes()) * handle.blockBytes();
+    return Math.min(maxLength, Math.max(1, maxBytes / handle.blockBytes()) * handle.blockBytes());
+  }
+
+  /// Declares that at most this many bytes will be appended, so that no more memory is reserved.
+  void limitLength(int bytes) {
+    maxLength = Math.max(limit, bytes);
   }
 
   public boolean isFull() {
@@ -203,8 +209,7 @@ public final class PendingChunk {
     bufferedBytes = 0;
   }
 
-  /// Encrypts and sends a frame. The first is deferred until the second, because single-frame
-  /// chunks use a different RPC.
+  /// Encrypts and sends a frame. Frames are deferred until the chunk is too large for a batch.
   private void encryptAndSend(byte[] plain, int from, int count) throws InterruptedException {
     if (encrypted.isEmpty()) {
       LocatedChunk target = allocation.orElseThrow();
@@ -217,11 +222,10 @@ public final class PendingChunk {
                   handle.blockBytes(),
                   context.frames(),
                   multiBlock ? BlockCompressor.NONE : handle.compressor()));
-      encrypted.get().add(plain, from, count);
-      return;
     }
     EncryptedChunk chunk = encrypted.get();
-    if (upload.isEmpty()) {
+    boolean first = chunk.frames().isEmpty();
+    if (upload.isEmpty() && !first && !fitsInBatch(chunk.length() + count)) {
       LocatedChunk target = allocation.orElseThrow();
       trackUpload(
           ChunkUpload.start(
@@ -232,10 +236,25 @@ public final class PendingChunk {
                   .expecting(allocator.lastChunkBytes())
                   .withDigest(chunk.digestAlgorithm()),
               context.nodes().routes(target.members())));
-      sendFrame(chunk.frames().get(0));
+      for (BlockRun frame : chunk.frames()) {
+        sendFrame(frame);
+      }
     }
-    sendFrame(chunk.add(plain, from, count));
-    memory.frameFilled();
+    BlockRun frame = chunk.add(plain, from, count);
+    if (upload.isPresent()) {
+      sendFrame(frame);
+    }
+    if (!first) {
+      memory.frameFilled();
+    }
+  }
+
+  /// Decides for a chunk of several frames. One that follows a large chunk is probably large too,
+  /// and a relay saves more than a batch.
+  private boolean fitsInBatch(int bytes) {
+    return bytes <= ChunkUpload.MAX_PUT_BYTES
+        && allocator.lastChunkBytes() < ChunkUpload.MAX_PUT_BYTES
+        && !context.nodes().relaysToRemoteSite(allocation.orElseThrow().members());
   }
 
   private void trackUpload(ChunkUpload attempt) {
@@ -266,9 +285,19 @@ public final class PendingChunk {
 
   /// Finishes the chunk and sends the rest without waiting for receipts.
   void end() throws SkerryException, InterruptedException {
-    if (ended) {
-      return;
+    endUnsent().ifPresent(unsent -> ChunkUpload.sendPuts(List.of(unsent)));
+  }
+
+  /// Finishes the chunk. Returns its upload if the caller may send it together with others;
+  /// otherwise [#end] sends it.
+  Optional<ChunkUpload> endUnsent() throws SkerryException, InterruptedException {
+    if (!ended) {
+      finish();
     }
+    return upload.filter(ChunkUpload::isUnsent);
+  }
+
+  private void finish() throws SkerryException, InterruptedException {
     allocate();
     ended = true;
     if (bufferedBytes > 0) {
@@ -278,7 +307,7 @@ public final class PendingChunk {
     allocator.setLastChunkBytes((int) chunk.summary().encryptedBytes());
     if (upload.isEmpty()) {
       trackUpload(
-          ChunkUpload.put(
+          ChunkUpload.preparePut(
               allocation.orElseThrow(),
               context.nodes(),
               handle.requirements(allocation.orElseThrow()),
@@ -361,10 +390,13 @@ public final class PendingChunk {
     allocator.release(upload.orElseThrow().located());
     EncryptedChunk chunk = encrypted.orElseThrow();
     chunk.reencrypt(handle.key().newCipher(target.chunk()));
-    if (chunk.frames().size() == 1) {
-      return ChunkUpload.put(target, context.nodes(), handle.requirements(target), chunk);
-    }
     // Retries go directly to each replica, without relays.
+    if (chunk.length() <= ChunkUpload.MAX_PUT_BYTES) {
+      ChunkUpload put =
+          ChunkUpload.preparePut(target, context.nodes(), handle.requirements(target), chunk);
+      ChunkUpload.sendPuts(List.of(put));
+      return put;
+    }
     ChunkUpload attempt = ChunkUpload.start(target, context.nodes(), handle.requirements(target));
     for (BlockRun frame : chunk.frames()) {
       if (!attempt.send(frame)) {
