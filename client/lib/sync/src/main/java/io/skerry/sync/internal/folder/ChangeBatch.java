@@ -1,11 +1,8 @@
 package io.skerry.sync.internal.folder;
 
-import java.util.Arrays;
-import java.util.HashMap;
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Attributes;
-import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Layout;
@@ -16,6 +13,8 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -135,7 +134,8 @@ final class ChangeBatch {
     }
     for (int slot : completed) {
       if (outcomes[slot] instanceof Outcome.Applied applied && applied.entry().isFile()) {
-        outcomes[slot] = new Outcome.Applied(confirm(slot, paths.get(slot), applied), applied.layout());
+        outcomes[slot] =
+            new Outcome.Applied(confirm(slot, paths.get(slot), applied), applied.layout());
       }
     }
     return List.of(outcomes);
@@ -160,9 +160,9 @@ final class ChangeBatch {
             : cause);
   }
 
-  /// Returns a written file's entry, with its stamp only if no other write can share that stamp.
-  /// A write in the clock tick of the rename leaves the ctime unchanged, so the file is checked
-  /// after that tick: against its bytes if they are at hand, else by its mtime or its digest.
+  /// Returns a written file's entry, with its stamp only if no other write can share that stamp. A
+  /// write in the clock tick of the rename leaves the ctime unchanged, so the file is checked after
+  /// that tick: against its bytes if they are at hand, else by its mtime or its digest.
   private Entry confirm(int slot, String path, Outcome.Applied applied) {
     Entry entry = applied.entry();
     byte[] bytes = written.get(slot);

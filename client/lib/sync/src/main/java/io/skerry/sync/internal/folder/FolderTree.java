@@ -1,7 +1,5 @@
 package io.skerry.sync.internal.folder;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -15,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Resolves and observes paths without leaving the folder. Thread-safe.
 ///

@@ -1,6 +1,5 @@
 package io.skerry.sync.internal.folder;
 
-import io.skerry.sync.internal.endpoint.Outcome;
 import static io.skerry.sync.internal.folder.TestFolder.ATTRIBUTES;
 import static io.skerry.sync.internal.folder.TestFolder.content;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,6 +16,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
