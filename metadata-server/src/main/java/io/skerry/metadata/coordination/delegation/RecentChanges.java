@@ -11,8 +11,8 @@ final class RecentChanges {
   /// A busy metadata group changes tens of thousands of inodes per second.
   static final int MAX_INODES = 200_000;
 
-  /// Shorter cooldown for name and traversal keys. They rarely change again soon, and a new
-  /// directory is traversed for every file created in it.
+  /// Shorter cooldown for name and traversal keys, which rarely change again soon. A single change
+  /// has none, because a new directory is traversed at once for every file created in it.
   private static final long PARTIAL_COOLDOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final long cooldownNanos;
@@ -28,6 +28,9 @@ final class RecentChanges {
   static final class KeyState {
     private int inFlight;
     private long changedNanos;
+
+    /// Whether the key was recalled, or changed more than once, since it was last swept.
+    private boolean contended;
 
     /// Must be called once per call to [RecentChanges#beginChange].
     void endChange(long nowNanos) {
@@ -61,7 +64,13 @@ final class RecentChanges {
   }
 
   private KeyState stateOf(DelegationKey key) {
-    return states.computeIfAbsent(key, _ -> new KeyState());
+    KeyState state = new KeyState();
+    KeyState known = states.putIfAbsent(key, state);
+    if (known == null) {
+      return state;
+    }
+    known.contended = true;
+    return known;
   }
 
   boolean isInFlight(DelegationKey key) {
@@ -71,8 +80,10 @@ final class RecentChanges {
 
   /// Starts a cooldown so that the parked command runs before the key is granted again.
   void onRecalled(DelegationKey key, long nowNanos) {
+    KeyState state = stateOf(key);
+    state.contended = true;
     // Siblings keys have no cooldown of their own, so postdate the change.
-    stateOf(key).changedNanos = key.siblings() ? nowNanos + PARTIAL_COOLDOWN_NANOS : nowNanos;
+    state.changedNanos = key.siblings() ? nowNanos + PARTIAL_COOLDOWN_NANOS : nowNanos;
   }
 
   /// Periodically drops keys whose cooldown has passed, or all completed changes if too many
@@ -103,7 +114,8 @@ final class RecentChanges {
       return state != null;
     }
     // Siblings keys are requested rarely, and mostly by the client that is adding the names.
-    long cooldown = key.siblings() ? 0 : key.isPartial() ? PARTIAL_COOLDOWN_NANOS : cooldownNanos;
+    long partialCooldown = state.contended && !key.siblings() ? PARTIAL_COOLDOWN_NANOS : 0;
+    long cooldown = key.isPartial() ? partialCooldown : cooldownNanos;
     return nowNanos - state.changedNanos < cooldown || state.changedNanos - readNanos >= 0;
   }
 }

@@ -46,6 +46,21 @@ final class RecentChangesTest {
   }
 
   @Test
+  void traversalHasCooldownOnlyAfterSecondChangeOrRecall() {
+    DelegationKey created = FILE.asTraversal();
+    changes.beginChange(created).endChange(start + 2);
+    assertFalse(isStable(created, 2, 3), "the read may precede the change");
+    assertTrue(isStable(created, 3, 3));
+
+    changes.beginChange(created).endChange(start + 4);
+    assertFalse(isStable(created, 5, 5));
+    assertTrue(isStable(created, COOLDOWN / 2, COOLDOWN / 2));
+
+    changes.onRecalled(OTHER.asTraversal(), start + 2);
+    assertFalse(isStable(OTHER.asTraversal(), 3, 3));
+  }
+
+  @Test
   void overflowRejectsEarlierReadsAndRetainsInFlightChanges() {
     changes.beginChange(FILE);
     for (int i = 0; i < RecentChanges.MAX_INODES; i++) {

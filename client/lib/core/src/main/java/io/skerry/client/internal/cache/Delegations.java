@@ -90,7 +90,7 @@ public final class Delegations implements AutoCloseable {
       cached = queryFollower(scope, server.get(), namespace, kind, request);
     }
     if (cached.isEmpty()) {
-      cached = queryViaListing(scope, principal, request);
+      cached = queryViaListing(scope, principal, kind, request);
     }
     R response = cached.isPresent() ? (R) cached.get() : query(scope, principal, kind, request);
     if (kind.absent().test(response)) {
@@ -106,10 +106,11 @@ public final class Delegations implements AutoCloseable {
         : followerReads.server(namespace);
   }
 
-  /// Returns the requested file if the link has high latency and a listing could satisfy the
-  /// request.
-  private static Optional<FileRef> listingCandidate(Scope scope, Message request) {
-    return scope.stream().isHighLatency()
+  /// Returns the requested file if a listing could satisfy the request. If latency is low, only
+  /// path resolution qualifies, because applications that use the library can list for themselves.
+  private static Optional<FileRef> listingCandidate(
+      Scope scope, CacheableQuery<?, ?> kind, Message request) {
+    return (kind.isLookup() || scope.stream().isHighLatency())
             && request instanceof StatRequest stat
             && stat.getRequiredPermissions() == 0
             && stat.getFile().getNamesCount() > 0
@@ -118,15 +119,20 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// Satisfies a stat by listing the parent, if lookups of its siblings are likely to follow.
-  private Optional<Message> queryViaListing(Scope scope, Principal principal, Message request)
+  private Optional<Message> queryViaListing(
+      Scope scope, Principal principal, CacheableQuery<?, ?> kind, Message request)
       throws CallFailedException {
     Optional<ListRequest> listing =
-        listingCandidate(scope, request)
+        listingCandidate(scope, kind, request)
             .flatMap(
                 file ->
                     scope
                         .lookupDetector()
-                        .suggestListing(principal, file, SuspendAwareClock.nanos()));
+                        .suggestListing(
+                            principal,
+                            file,
+                            scope.stream().isHighLatency(),
+                            SuspendAwareClock.nanos()));
     if (listing.isEmpty()) {
       return Optional.empty();
     }
@@ -244,7 +250,7 @@ public final class Delegations implements AutoCloseable {
       }
       scope.cache().complete(pending, response, delegated, kind.ttl());
       if (delegated.isPresent() && !kind.absent().test(response)) {
-        listingCandidate(scope, request)
+        listingCandidate(scope, kind, request)
             .ifPresent(
                 file ->
                     scope

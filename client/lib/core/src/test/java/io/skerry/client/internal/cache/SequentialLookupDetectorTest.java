@@ -12,12 +12,14 @@ import org.junit.jupiter.api.Test;
 
 class SequentialLookupDetectorTest {
   private final SequentialLookupDetector detector = new SequentialLookupDetector();
+  private boolean highLatency = true;
 
   /// Records a lookup at the given time and returns whether it triggers a listing.
   private boolean triggersListing(String path, long second) throws SkerryException {
     FileRef file = RemotePath.parse("/demo/" + path).reference();
     long nanos = Duration.ofSeconds(second).toNanos();
-    boolean suggested = detector.suggestListing(Principal.SELF, file, nanos).isPresent();
+    boolean suggested =
+        detector.suggestListing(Principal.SELF, file, highLatency, nanos).isPresent();
     detector.recordLookup(Principal.SELF, file, nanos);
     return suggested;
   }
@@ -29,6 +31,17 @@ class SequentialLookupDetectorTest {
     assertFalse(triggersListing("e/b", 0));
     assertFalse(triggersListing("d/b", 3));
     assertTrue(triggersListing("d/c", 4));
+  }
+
+  @Test
+  void lowLatencyRequiresBurstOfLookups() throws SkerryException {
+    highLatency = false;
+    for (int i = 0; i < 200; i++) {
+      assertFalse(triggersListing("slow/" + i, i / 4));
+      assertFalse(triggersListing("repeated/a", 0));
+      assertEquals(
+          i == SequentialLookupDetector.LOW_LATENCY_LOOKUPS, triggersListing("fast/" + i, 0));
+    }
   }
 
   @Test
