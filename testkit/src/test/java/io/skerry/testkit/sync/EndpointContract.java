@@ -54,7 +54,7 @@ public abstract class EndpointContract {
   }
 
   static Operation.Write content(byte[] bytes, int mode) {
-    return new Operation.Write(ByteBuffer.wrap(bytes), new Attributes(mode, FILE.mtime(), ""));
+    return new Operation.Write(bytes, new Attributes(mode, FILE.mtime(), ""));
   }
 
   static Entry apply(Endpoint target, String path, Entry expected, Operation.Action action)

@@ -81,6 +81,11 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     setChunkBytes(4 * CHUNK_BYTES);
   }
 
+  /// Uses chunks of 2 MiB, which are too large for a `Put`.
+  public void useStreamedChunks() {
+    setChunkBytes(8 * CHUNK_BYTES);
+  }
+
   public void setChunkBytes(int bytes) {
     chunkBytes = bytes;
   }

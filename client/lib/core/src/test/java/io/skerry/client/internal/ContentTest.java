@@ -169,18 +169,18 @@ final class ContentTest {
 
   @Test
   void p1StreamedChunkIsRetriedWithNewId() throws Exception {
-    byte[] content = bytes(900_000);
-    files.useLargeChunks();
+    byte[] content = bytes(1_900_000);
+    files.useStreamedChunks();
     storages.get(0).setBehavior(Behavior.FAILING);
     storages.get(1).setBehavior(Behavior.FAILING);
     try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
-      writer.write(content, 0, 600_000);
+      writer.write(content, 0, 1_600_000);
       await()
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
       storages.get(0).setBehavior(Behavior.HEALTHY);
       storages.get(1).setBehavior(Behavior.HEALTHY);
-      writer.write(content, 600_000, 300_000);
+      writer.write(content, 1_600_000, 300_000);
     }
     assertArrayEquals(content, read());
     assertTrue(files.commits().get(0).getChunks(0).getChunk().getLow() > 1);
@@ -191,9 +191,9 @@ final class ContentTest {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"SLOW", "EMPTY_FRAMES"}) // these affect only reads
   void p1StreamedChunksTolerateOneFaultyNode(Behavior behavior) throws Exception {
-    files.useLargeChunks();
+    files.useStreamedChunks();
     storages.get(1).setBehavior(behavior);
-    roundTrip(2_500_000);
+    roundTrip(5_500_000);
     int replicas = behavior == Behavior.HEALTHY ? 3 : 2;
     assertEquals(3, files.commits().get(0).getChunksCount());
     assertEquals(replicas, files.commits().get(0).getChunks(0).getReceiptsCount());
@@ -219,7 +219,7 @@ final class ContentTest {
     servers.get(1).close();
     for (int i = 0; i < 5; i++) {
       roundTrip(1_000 + i);
-      files.useLargeChunks();
+      files.useStreamedChunks();
       roundTrip(1_500_000 + i);
     }
     assertEquals(2, files.commits().get(9).getChunks(0).getReceiptsCount());

@@ -36,7 +36,7 @@ class CallScopeTest {
       }
     }
     Set<Class<?>> known =
-        Set.of(String.class, FileStatus.class, TrashedFile.class, ShareStatus.class);
+        Set.of(String.class, List.class, FileStatus.class, TrashedFile.class, ShareStatus.class);
     for (Class<?> part : parts) {
       for (Method method : part.getMethods()) {
         assertTrue(

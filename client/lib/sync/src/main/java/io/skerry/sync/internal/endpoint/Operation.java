@@ -17,8 +17,8 @@ public record Operation(String path, Entry expected, Action action) {
   /// @param pieces the result of [Chunker#split] for the content
   public record Write(ByteBuffer content, Attributes attributes, Layout pieces) implements Action {
     /// Hashes the content.
-    public Write(ByteBuffer content, Attributes attributes) {
-      this(content, attributes, Chunker.split(content.array()));
+    public Write(byte[] content, Attributes attributes) {
+      this(ByteBuffer.wrap(content), attributes, Chunker.split(content));
     }
   }
 

@@ -21,7 +21,6 @@ import io.skerry.sync.internal.state.AgreedContent;
 import io.skerry.sync.internal.state.Intent;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -221,12 +220,7 @@ final class ConflictResolver {
     // Until the outcome is known, the old base no longer describes the local file's ancestor.
     state.putIntent(new Intent(path, Side.LOCAL, local, Entry.ABSENT));
     Entry written =
-        pair.apply(
-                Side.LOCAL,
-                path,
-                local,
-                new Operation.Write(ByteBuffer.wrap(merged.get()), attributes))
-            .entry();
+        pair.apply(Side.LOCAL, path, local, new Operation.Write(merged.get(), attributes)).entry();
     Digest digest = Chunker.split(theirs).fingerprint();
     Entry ancestor =
         Entry.file(written.id(), 0, theirs.length, step.agreedAttributes()).withoutStamp();

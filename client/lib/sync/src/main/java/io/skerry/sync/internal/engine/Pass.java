@@ -1,5 +1,7 @@
 package io.skerry.sync.internal.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
@@ -21,12 +23,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Repeats rounds of scanning, planning and execution until nothing is left to do.
 final class Pass {
+  /// A round leaves further new directories to later ones once it has this many new entries.
+  static final int NEW_ENTRIES_PER_ROUND = 20_000;
+
+  private static final int FIRST_DEFERRED_DIRECTORIES = 64;
   private static final int MAX_ROUNDS = 6;
   private static final int MAX_MOVE_ROUNDS = 64;
 
@@ -46,6 +54,8 @@ final class Pass {
   private final ExposureGuard exposure;
   private final Rebinder rebinder;
   private final Set<String> rejectedMoves = new HashSet<>();
+  private final NavigableSet<String> deferred = new TreeSet<>();
+  private final int newEntriesPerRound;
 
   /// Why [#makeRoom] could not rename an entry, by the new path.
   private final Map<String, String> unmovable = new HashMap<>();
@@ -79,8 +89,14 @@ final class Pass {
 
   /// @param beforeChanges runs between a scan and the changes based on it; throws to discard the
   ///   scan
-  Pass(PairContext pair, SyncListener listener, Mode mode, Database.Work beforeChanges)
+  Pass(
+      PairContext pair,
+      SyncListener listener,
+      Mode mode,
+      Database.Work beforeChanges,
+      int newEntriesPerRound)
       throws IOException {
+    this.newEntriesPerRound = newEntriesPerRound;
     this.pair = pair;
     this.mode = mode;
     this.beforeChanges = beforeChanges;
@@ -114,12 +130,12 @@ final class Pass {
     if (!scope.isEmpty()) {
       scope.addAll(holds.byPath().keySet());
     }
-    runRounds(scope, whole);
+    runPortions(scope, whole);
     Set<String> open = pair.openFiles().retain(tracker.problemPaths());
     if (!open.isEmpty() && (mode == Mode.ATTENDED || mode.decidesInAdvance())) {
       tracker.notice(open.iterator().next() + ": is still being written; waiting for it");
       pair.openFiles().await(open);
-      runRounds(tracker.problemPaths(), Set.of());
+      runPortions(tracker.problemPaths(), Set.of());
       pair.openFiles().retain(tracker.problemPaths());
     }
     tracker.expect(0, 0);
@@ -131,6 +147,27 @@ final class Pass {
     return mode == Mode.UNATTENDED
         ? report.withProblems(holds.queueNew(report.problems()))
         : report;
+  }
+
+  /// Synchronizes a scope, and then the directories that its scans have deferred.
+  private void runPortions(Set<String> scope, Set<Side> whole) throws IOException {
+    runRounds(scope, whole);
+    int size = FIRST_DEFERRED_DIRECTORIES;
+    while (!deferred.isEmpty()) {
+      Set<String> portion = new HashSet<>();
+      while (portion.size() < size && !deferred.isEmpty()) {
+        String directory = requireNonNull(deferred.pollFirst());
+        // Otherwise it has been replaced, or it has a problem that blocks its entries.
+        if (pair.state().base(directory).local().isDirectory()) {
+          portion.add(directory);
+        }
+      }
+      if (!portion.isEmpty()) {
+        runRounds(portion, Set.of());
+      }
+      portion.removeAll(deferred);
+      size = Math.min(newEntriesPerRound, 2 * portion.size() + 1);
+    }
   }
 
   private void runRounds(Set<String> first, Set<Side> whole) throws IOException {
@@ -276,12 +313,22 @@ final class Pass {
       journal.recover(reader);
     }
     restrictions.startScan();
-    ItemTree tree =
-        Scanner.scanBoth(pair, exposure.selection(), tracker, scopes, restrictions::observe);
+    Scanner.Extent unlimited = Scanner.Extent.unlimited(scopes);
+    boolean mayDefer = mode != Mode.DRY_RUN && !rebinder.hasLostChanges();
+    Scanner.Result found =
+        scan(mayDefer ? new Scanner.Extent(scopes, newEntriesPerRound) : unlimited);
+    if (!found.deferred().isEmpty() && MoveGuard.hasDepartures(found.tree())) {
+      found = scan(unlimited); // An entry may have moved into a deferred directory.
+    }
+    deferred.addAll(found.deferred());
     restrictions.store();
-    tree = rebinder.rebind(tree, mode != Mode.DRY_RUN, beforeChanges);
+    ItemTree tree = rebinder.rebind(found.tree(), mode != Mode.DRY_RUN, beforeChanges);
     access.startRound(tree);
     return tree;
+  }
+
+  private Scanner.Result scan(Scanner.Extent extent) throws IOException {
+    return Scanner.scanBoth(pair, exposure.selection(), tracker, extent, restrictions::observe);
   }
 
   private Planner.Plan plan(ItemTree tree) {

@@ -77,6 +77,10 @@ final class Rebinder {
     }
   }
 
+  boolean hasLostChanges() {
+    return !lost.isEmpty();
+  }
+
   /// Returns the differences from the corrected base.
   ///
   /// @param beforeChanges runs before the base is stored, which happens only if `persistent`

@@ -8,17 +8,21 @@ import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.ItemTree;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Finds the paths at which one side differs from the base. Memory use is proportional to the
-/// differences, not to the size of the tree.
+/// differences, not to the size of the tree. After a given number of new entries, it *defers* the
+/// directories whose entries are all new.
 final class Scanner {
   /// Above this number of hinted entries, listing their directory is cheaper than looking up each.
   private static final int MAX_LOOKUPS = 64;
@@ -31,6 +35,21 @@ final class Scanner {
   private final Observer observer;
   private final Map<String, Set<String>> hintedChildren = new HashMap<>();
   private final Map<String, Item> differences = new ConcurrentHashMap<>();
+  private final Set<String> deferred = ConcurrentHashMap.newKeySet();
+  private final AtomicLong remainingNewEntries = new AtomicLong(Long.MAX_VALUE);
+
+  /// @param deferred directories that the scan has treated as empty on both sides
+  record Result(ItemTree tree, Set<String> deferred) {}
+
+  /// What to scan.
+  ///
+  /// @param scopes the subtrees of each side
+  /// @param newEntries the number of new entries on one side after which directories are deferred
+  record Extent(Function<Side, Set<String>> scopes, long newEntries) {
+    static Extent unlimited(Function<Side, Set<String>> scopes) {
+      return new Extent(scopes, Long.MAX_VALUE);
+    }
+  }
 
   /// A directory of the side or of the base.
   ///
@@ -68,27 +87,22 @@ final class Scanner {
 
   /// Scans both sides. Outside its scope, a side is taken to equal the base, which is safe because
   /// every change is conditional.
-  static ItemTree scanBoth(
+  static Result scanBoth(
       PairContext pair,
       Selection selection,
       PassTracker tracker,
-      Function<Side, Set<String>> scopes,
+      Extent extent,
       Observer remoteObserver)
       throws IOException {
-    List<Map<String, Item>> found =
-        pair.parallel()
-            .map(
-                List.of(Side.LOCAL, Side.REMOTE),
-                2,
-                side ->
-                    new Scanner(
-                            pair,
-                            side,
-                            selection,
-                            tracker,
-                            scopes.apply(side),
-                            side == Side.REMOTE ? remoteObserver : Observer.NONE)
-                        .scan());
+    List<Scanner> scanners = new ArrayList<>();
+    for (Side side : List.of(Side.LOCAL, Side.REMOTE)) {
+      Observer observer = side == Side.REMOTE ? remoteObserver : Observer.NONE;
+      Scanner scanner =
+          new Scanner(pair, side, selection, tracker, extent.scopes().apply(side), observer);
+      scanner.remainingNewEntries.set(extent.newEntries());
+      scanners.add(scanner);
+    }
+    List<Map<String, Item>> found = pair.parallel().map(scanners, 2, Scanner::scan);
     Map<String, Item> items = found.get(0);
     found
         .get(1)
@@ -98,6 +112,12 @@ final class Scanner {
                     path,
                     item,
                     (local, remote) -> local.with(Side.REMOTE, remote.on(Side.REMOTE))));
+    Set<String> deferred = new HashSet<>();
+    scanners.forEach(scanner -> deferred.addAll(scanner.deferred));
+    if (!deferred.isEmpty()) {
+      // The other side may have read further.
+      items.keySet().removeIf(path -> TreePath.isWithinAny(TreePath.parent(path), deferred));
+    }
     for (String path : List.copyOf(items.keySet())) {
       for (String at = TreePath.parent(path);
           !at.isEmpty() && !items.containsKey(at);
@@ -106,7 +126,7 @@ final class Scanner {
         items.put(at, new Item(at, base, base));
       }
     }
-    return new ItemTree(items.values());
+    return new Result(new ItemTree(items.values()), deferred);
   }
 
   /// Returns the differences by path.
@@ -116,6 +136,7 @@ final class Scanner {
       level =
           pair.parallel().map(level, pair.threads(side), this::visit).stream()
               .flatMap(List::stream)
+              .sorted(Comparator.comparing(Visit::path)) // Both sides defer the last ones.
               .toList();
     }
     return differences;
@@ -134,6 +155,11 @@ final class Scanner {
           .flatMap(Optional::stream)
           .toList();
     }
+    Map<String, Entries> bases = pair.state().children(directory.path());
+    if (bases.isEmpty() && directory.whole() && remainingNewEntries.get() <= 0) {
+      deferred.add(directory.path());
+      return List.of();
+    }
     Map<String, Entry> entries;
     try {
       entries = directory.exists() ? list(directory.path()) : new HashMap<>();
@@ -144,7 +170,9 @@ final class Scanner {
       compare(directory.path(), directory.base(), tracker.unreadable(directory.path(), e), false);
       return List.of();
     }
-    Map<String, Entries> bases = pair.state().children(directory.path());
+    if (bases.isEmpty()) {
+      remainingNewEntries.addAndGet(-entries.size());
+    }
     bases.keySet().forEach(path -> entries.putIfAbsent(path, Entry.ABSENT));
     List<Visit> next = new ArrayList<>();
     for (Map.Entry<String, Entry> entry : entries.entrySet()) {

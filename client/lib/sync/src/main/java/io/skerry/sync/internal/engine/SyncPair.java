@@ -46,6 +46,7 @@ public final class SyncPair implements SyncLoop.Target {
   private final PairContext pair;
   private final SyncState state;
   private final SyncListener listener;
+  private int newEntriesPerRound = Pass.NEW_ENTRIES_PER_ROUND;
 
   // Hints that have been taken from the endpoints but not yet handled by a finished pass.
   private final Set<String> dirty = new HashSet<>();
@@ -64,6 +65,11 @@ public final class SyncPair implements SyncLoop.Target {
             local, remote, state, options, new CancellableParallel(options.concurrent()));
     this.state = state;
     this.listener = listener;
+  }
+
+  /// Lets tests divide small trees into several rounds.
+  synchronized void setNewEntriesPerRound(int entries) {
+    newEntriesPerRound = entries;
   }
 
   /// Runs one of a series of passes. Failures of single paths are in the report. While some changes
@@ -125,7 +131,12 @@ public final class SyncPair implements SyncLoop.Target {
       checkReplacement(roots);
       String known = state.properties(GROUP).getOrDefault(ROOTS, "");
       boolean usable = (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
-      return new Pass(usable ? pair : pair.withState(empty), listener, Pass.Mode.DRY_RUN, () -> {})
+      return new Pass(
+              usable ? pair : pair.withState(empty),
+              listener,
+              Pass.Mode.DRY_RUN,
+              () -> {},
+              newEntriesPerRound)
           .run(Set.of(""), Set.of());
     }
   }
@@ -310,7 +321,8 @@ public final class SyncPair implements SyncLoop.Target {
               // Hints describe changes to the endpoints, but not those that this pass makes to the
               // base.
               store(stored, UNFINISHED, "");
-            });
+            },
+            newEntriesPerRound);
     SyncReport report = pass.run(dirty, whole);
     finish(stored, selection, report);
     return report;

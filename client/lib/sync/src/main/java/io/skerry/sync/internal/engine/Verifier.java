@@ -22,9 +22,9 @@ final class Verifier {
   /// @param pair must have an empty state
   static Verification verify(PairContext pair, SyncListener listener) throws IOException {
     PassTracker tracker = new PassTracker(pair, listener);
+    Scanner.Extent all = Scanner.Extent.unlimited(side -> Set.of(""));
     ItemTree scanned =
-        Scanner.scanBoth(
-            pair, Selection.read(pair), tracker, side -> Set.of(""), Scanner.Observer.NONE);
+        Scanner.scanBoth(pair, Selection.read(pair), tracker, all, Scanner.Observer.NONE).tree();
     List<Problem> differences = new ArrayList<>();
     Set<String> reported = new HashSet<>();
     long files = 0;

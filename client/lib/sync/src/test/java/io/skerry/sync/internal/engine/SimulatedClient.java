@@ -31,7 +31,7 @@ final class SimulatedClient implements SyncListener, AutoCloseable {
     local = new MemoryEndpoint(disk);
     remote = new MemoryEndpoint(cluster);
     options = SyncOptions.defaults(name).withConcurrent(false);
-    pair = new SyncPair(local, remote, state, options, this);
+    pair = newPair();
   }
 
   @Override
@@ -51,7 +51,14 @@ final class SimulatedClient implements SyncListener, AutoCloseable {
   /// Discards everything that the engine holds in memory.
   void restart(SyncOptions newOptions) {
     options = newOptions;
-    pair = new SyncPair(local, remote, state, options, this);
+    pair = newPair();
+  }
+
+  /// Tiny rounds make every scenario defer directories.
+  private SyncPair newPair() {
+    SyncPair created = new SyncPair(local, remote, state, options, this);
+    created.setNewEntriesPerRound(2);
+    return created;
   }
 
   void replaceState(SyncState newState) throws IOException {

@@ -17,7 +17,6 @@ import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.state.SyncState;
 import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ final class TestFolder implements AutoCloseable {
   }
 
   static Operation.Write content(String text) {
-    return new Operation.Write(ByteBuffer.wrap(text.getBytes(UTF_8)), ATTRIBUTES);
+    return new Operation.Write(text.getBytes(UTF_8), ATTRIBUTES);
   }
 
   static byte[] random(int length) {

@@ -1,0 +1,102 @@
+package io.skerry.sync.internal.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncReport;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// The simulated clients defer directories after two new entries.
+class DeferredDirectoriesTest extends TwoClientFixture {
+  private static final int DIRECTORIES = 100;
+
+  private static void writeTree(MemoryTree tree, String name) {
+    for (int i = 0; i < DIRECTORIES; i++) {
+      tree.write("new/" + i + "/sub/" + name, "content " + i);
+    }
+  }
+
+  @Test
+  void scanStaysAheadOfTheCopiesByOnlyAFewDirectories() throws IOException {
+    writeTree(laptop.disk, "f");
+    AtomicInteger listed = new AtomicInteger();
+    laptop.local.interceptor =
+        (call, path) -> {
+          if (call.equals("list") && path.endsWith("/sub")) {
+            long copied =
+                cluster.contents().keySet().stream().filter(it -> it.endsWith("/f")).count();
+            assertTrue(listed.incrementAndGet() - copied <= 2);
+          }
+        };
+
+    assertEquals(DIRECTORIES, laptop.sync().uploaded().files());
+    assertEquals(DIRECTORIES, listed.get());
+    assertEquals(laptop.disk.contents(), cluster.contents());
+  }
+
+  @Test
+  void treesThatAreNewOnBothSidesAreCombinedWithoutConflicts() throws IOException {
+    writeTree(laptop.disk, "both");
+    writeTree(cluster, "both");
+    writeTree(cluster, "remote");
+
+    SyncReport report = laptop.sync();
+
+    assertEquals(0, report.conflicts() + report.uploaded().files());
+    assertEquals(DIRECTORIES, report.downloaded().files());
+    assertEquals(cluster.contents(), laptop.disk.contents());
+  }
+
+  @Test
+  void moveIntoANewTreeRemainsAMove() throws IOException {
+    writeTree(laptop.disk, "f");
+    laptop.disk.move("d/g", "new/99/sub/g");
+
+    SyncReport.Totals uploaded = laptop.sync().uploaded();
+
+    assertEquals(List.of(1L, 0L), List.of(uploaded.moved(), uploaded.deleted()));
+    assertEquals(laptop.disk.contents(), cluster.contents());
+  }
+
+  @Test
+  void interruptedPassResumesItsDeferredDirectoriesWithoutHints() throws IOException {
+    writeTree(cluster, "f");
+    laptop.remote.interceptor =
+        (call, path) -> {
+          if (path.equals("new/50/sub")) {
+            throw new OfflineException("unreachable", new IOException());
+          }
+        };
+    assertThrows(OfflineException.class, laptop::sync);
+
+    laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
+    laptop.restart(laptop.options);
+    assertTrue(laptop.pair.sync(Scan.CHANGES).isComplete());
+    assertEquals(cluster.contents(), laptop.disk.contents());
+  }
+
+  @Test
+  void refusedDirectoryIsReportedAndRetried() throws IOException {
+    writeTree(laptop.disk, "f");
+    laptop.remote.interceptor =
+        (call, path) -> {
+          if (call.equals("MakeDirectory") && path.equals("new/50")) {
+            throw new AccessDeniedException(path);
+          }
+        };
+
+    SyncReport report = laptop.trySync();
+
+    assertEquals(List.of("ERROR new/50"), problems(report));
+    assertEquals(DIRECTORIES - 1, report.uploaded().files());
+    laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
+    assertEquals(1, laptop.sync().uploaded().files());
+  }
+}
