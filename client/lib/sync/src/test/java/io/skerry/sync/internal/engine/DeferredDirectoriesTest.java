@@ -57,7 +57,7 @@ class DeferredDirectoriesTest extends TwoClientFixture {
   @Test
   void moveIntoANewTreeRemainsAMove() throws IOException {
     writeTree(laptop.disk, "f");
-    laptop.disk.move("d/g", "new/99/sub/g");
+    laptop.disk.rename("d/g", "new/99/sub/g");
 
     SyncReport.Totals uploaded = laptop.sync().uploaded();
 
