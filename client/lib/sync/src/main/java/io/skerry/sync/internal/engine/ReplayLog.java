@@ -10,11 +10,9 @@ import io.skerry.sync.internal.state.LostChange.Ancestor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
@@ -24,7 +22,9 @@ import java.util.function.ToLongFunction;
 /// conflict or a new file. Thread-safe.
 ///
 /// The log is an annotation of the closest remaining directory: the ID of the failover, and a hash
-/// of the name, size and time of each version. Without a record, a version is kept.
+/// of the name, size and time of each version. Without a record, a version is kept. A superseded
+/// version's record has the former primary's sequence by which it ended. It does not apply to a
+/// later observation, because a rename may have brought the version back.
 public final class ReplayLog {
   private static final int MAX_VERSIONS = 4_000;
 
@@ -36,7 +36,8 @@ public final class ReplayLog {
     byte[] read(String directory) throws IOException;
   }
 
-  private record Page(long failover, Set<Long> keys) {}
+  /// @param keys for each version, the last sequence of an observation to which the record applies
+  private record Page(long failover, Map<Long, Long> keys) {}
 
   private record Location(long failover, String directory) {}
 
@@ -45,21 +46,27 @@ public final class ReplayLog {
     this.annotations = annotations;
   }
 
-  /// Returns whether a version of a path is recorded, and is identified by its size and time.
+  /// Returns whether the former primary's last version of a path is recorded, and is identified by
+  /// its size and time.
   ///
   /// @param failovers selects the failovers by their ID, which is the time in epoch milliseconds
   public boolean contains(String path, Entry version, LongPredicate failovers) throws IOException {
     return !version.hasCoarseTime()
-        && contains(path, directory -> key(directory, path, version, false), failovers);
+        && contains(
+            path, directory -> key(directory, path, version, false), failovers, Long.MAX_VALUE);
   }
 
   /// Returns whether the held version of a change, or its deletion, is recorded.
   boolean contains(LostChange change) throws IOException {
     return contains(
-        change.path(), directory -> key(directory, change), id -> id == change.failover().id());
+        change.path(),
+        directory -> key(directory, change),
+        id -> id == change.failover().id(),
+        change.seenBy());
   }
 
-  private boolean contains(String path, ToLongFunction<String> key, LongPredicate failovers)
+  private boolean contains(
+      String path, ToLongFunction<String> key, LongPredicate failovers, long seenBy)
       throws IOException {
     for (String at = path; !at.isEmpty(); ) {
       at = TreePath.parent(at);
@@ -68,7 +75,8 @@ public final class ReplayLog {
         page = read(at);
         cache.put(at, page);
       }
-      if (failovers.test(page.failover()) && page.keys().contains(key.applyAsLong(at))) {
+      if (failovers.test(page.failover())
+          && page.keys().getOrDefault(key.applyAsLong(at), -1L) >= seenBy) {
         return true;
       }
     }
@@ -77,19 +85,20 @@ public final class ReplayLog {
 
   /// Records all versions of the changes, as far as the user may write their directories.
   void add(PairContext pair, List<LostChange> changes) throws IOException {
-    Map<Location, Set<Long>> added = new HashMap<>();
+    Map<Location, Map<Long, Long>> added = new HashMap<>();
     for (LostChange change : changes) {
       String path = change.path();
       String at = TreePath.parent(path);
       while (!at.isEmpty() && !pair.state().base(at).remote().isDirectory()) {
         at = TreePath.parent(at);
       }
-      Set<Long> keys =
-          added.computeIfAbsent(new Location(change.failover().id(), at), key -> new HashSet<>());
-      keys.add(key(at, change));
+      Map<Long, Long> keys =
+          added.computeIfAbsent(new Location(change.failover().id(), at), key -> new HashMap<>());
+      keys.put(key(at, change), Long.MAX_VALUE);
       for (Ancestor ancestor : change.ancestors()) {
-        keys.add(key(at, path, ancestor.entries().remote(), false));
-        keys.add(key(at, path, ancestor.entries().remote(), ancestor.deleted()));
+        Entry version = ancestor.entries().remote();
+        keys.merge(key(at, path, version, false), ancestor.endedBy(), Math::max);
+        keys.merge(key(at, path, version, ancestor.deleted()), ancestor.endedBy(), Math::max);
       }
     }
     pair.parallel()
@@ -115,20 +124,26 @@ public final class ReplayLog {
   private Page read(String directory) throws IOException {
     ByteBuffer value = ByteBuffer.wrap(annotations.read(directory));
     Page page =
-        new Page(value.remaining() < Long.BYTES ? 0 : value.getLong(), new LinkedHashSet<>());
-    while (value.remaining() >= Long.BYTES) {
-      page.keys().add(value.getLong());
+        new Page(value.remaining() < Long.BYTES ? 0 : value.getLong(), new LinkedHashMap<>());
+    while (value.remaining() >= 2 * Long.BYTES) {
+      page.keys().put(value.getLong(), value.getLong());
     }
     return page;
   }
 
-  private void write(PairContext pair, Location location, Set<Long> added) throws IOException {
+  private void write(PairContext pair, Location location, Map<Long, Long> added)
+      throws IOException {
     Page page = read(location.directory());
-    Set<Long> keys = page.failover() == location.failover() ? page.keys() : new HashSet<>();
-    if (keys.addAll(added)) {
+    Map<Long, Long> known = page.failover() == location.failover() ? page.keys() : Map.of();
+    Map<Long, Long> keys = new LinkedHashMap<>(known);
+    added.forEach((key, last) -> keys.merge(key, last, Math::max));
+    if (!keys.equals(known)) {
       int count = Math.min(keys.size(), MAX_VERSIONS);
-      ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + count)).putLong(location.failover());
-      keys.stream().limit(count).forEach(value::putLong);
+      ByteBuffer value =
+          ByteBuffer.allocate(Long.BYTES * (1 + 2 * count)).putLong(location.failover());
+      keys.entrySet().stream()
+          .limit(count)
+          .forEach(it -> value.putLong(it.getKey()).putLong(it.getValue()));
       try {
         pair.remote()
             .relocatable()

@@ -11,18 +11,21 @@ import java.util.List;
 ///
 /// @param held the base at the time of the failover; absent after a deletion
 /// @param seenAfterRecoveryPoint whether `held` is known to be no older than the recovery point
+/// @param seenBy the former primary had `held` at or before this sequence; 0 after a deletion
 /// @param ancestors the versions that were replaced or deleted since then, oldest first
 public record LostChange(
     String path,
     Relocation failover,
     Entries held,
     boolean seenAfterRecoveryPoint,
+    long seenBy,
     List<Ancestor> ancestors) {
   /// An earlier base of the path.
   ///
   /// @param old whether it existed at or before the recovery point
   /// @param deleted whether it ended with a deletion or a rename
-  public record Ancestor(Entries entries, boolean old, boolean deleted) {}
+  /// @param endedBy the former primary's sequence at or before which it ended
+  public record Ancestor(Entries entries, boolean old, boolean deleted, long endedBy) {}
 
   public LostChange {
     ancestors = List.copyOf(ancestors);
@@ -44,18 +47,20 @@ public record LostChange(
     Relocation failover = new Relocation(row.text(), row.number(), row.number(), row.text());
     Entries held = row.entries();
     boolean seenAfter = row.flag();
+    long seenBy = row.number();
     List<Ancestor> ancestors = new ArrayList<>();
     for (long left = row.number(); left > 0; left--) {
-      ancestors.add(new Ancestor(row.entries(), row.flag(), row.flag()));
+      ancestors.add(new Ancestor(row.entries(), row.flag(), row.flag(), row.number()));
     }
-    return new LostChange(path, failover, held, seenAfter, ancestors);
+    return new LostChange(path, failover, held, seenAfter, seenBy, ancestors);
   }
 
   RecordCodec write() {
     RecordCodec row = RecordCodec.writer().put(path);
     row.put(failover.site()).put(failover.id()).put(failover.sequence()).put(failover.snapshot());
-    row.put(held).put(seenAfterRecoveryPoint).put(ancestors.size());
-    ancestors.forEach(it -> row.put(it.entries()).put(it.old()).put(it.deleted()));
+    row.put(held).put(seenAfterRecoveryPoint).put(seenBy).put(ancestors.size());
+    ancestors.forEach(
+        it -> row.put(it.entries()).put(it.old()).put(it.deleted()).put(it.endedBy()));
     return row;
   }
 }

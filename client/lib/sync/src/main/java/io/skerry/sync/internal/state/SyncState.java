@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Losing the state loses no files: the next pass forms the union of both sides.
 public final class SyncState implements Closeable {
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE base (parent, name, file, conflict, value, PRIMARY KEY (parent, name))"
@@ -287,18 +287,19 @@ public final class SyncState implements Closeable {
           Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
           for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
             Row row = Row.read(value);
-            if (value.number() > relocation.sequence()) {
+            long endedBy = value.number();
+            if (endedBy > relocation.sequence()) {
               boolean old = row.seenBy() <= relocation.sequence();
               ancestors
                   .computeIfAbsent(row.path(), path -> new ArrayList<>())
-                  .add(new LostChange.Ancestor(row.entries(), old, value.flag()));
+                  .add(new LostChange.Ancestor(row.entries(), old, value.flag(), endedBy));
             }
           }
           database.execute("DELETE FROM " + HISTORY);
           unbind("", relocation, ancestors);
           for (Map.Entry<String, List<LostChange.Ancestor>> gone : ancestors.entrySet()) {
             List<LostChange.Ancestor> versions = gone.getValue();
-            put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, versions));
+            put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, 0, versions));
           }
         });
   }
@@ -315,7 +316,12 @@ public final class SyncState implements Closeable {
         boolean after = row.seenFrom() > relocation.sequence();
         put(
             new LostChange(
-                row.path(), relocation, entries, after, versions == null ? List.of() : versions));
+                row.path(),
+                relocation,
+                entries,
+                after,
+                row.seenBy(),
+                versions == null ? List.of() : versions));
       }
       if (entries.local().isDirectory()) {
         unbind(row.path(), relocation, ancestors);

@@ -237,6 +237,21 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @Test
+  void fileThatAnotherDeviceHasRenamedBackSurvives() throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    laptop.disk.write("f", "edited");
+    laptop.sync();
+    laptop.disk.rename("f", "aside");
+    laptop.sync();
+    desktop.sync();
+    desktop.disk.rename("aside", "f");
+    desktop.sync();
+    cluster.failOver(point);
+
+    assertEquals(Map.of("d", "/", "d/g", "child", "f", "edited"), converge());
+  }
+
+  @Test
   void unknownRecoveryPointDeletesNothing() throws IOException {
     cluster.failOver(new RecoveryPoint(Map.of(), Map.of(), Relocation.UNKNOWN));
 
