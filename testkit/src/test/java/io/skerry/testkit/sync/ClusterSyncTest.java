@@ -116,6 +116,29 @@ class ClusterSyncTest {
   }
 
   @Test
+  void newDirectoriesCostAtMostOneCallEach(@TempDir Path directory) throws IOException {
+    int directories = 60;
+    List<String> calls = new CopyOnWriteArrayList<>();
+    Skerry observed = ObservedClient.of(alice, calls::add);
+    try (var up = new SyncedFolder(directory.resolve("up"), observed, root);
+        var down = new SyncedFolder(directory.resolve("down"), observed, root)) {
+      for (int i = 0; i < 10 * directories; i++) {
+        Path parent = Files.createDirectories(up.file("a/b/" + i % directories));
+        Files.write(parent.resolve("f" + i), Contents.of(i, 100));
+      }
+      calls.clear();
+      up.sync();
+      calls.removeIf("watch"::equals);
+      assertTrue(calls.size() < directories / 2, calls::toString);
+
+      calls.clear();
+      down.sync();
+      calls.removeIf("watch"::equals);
+      assertTrue(calls.size() < directories + directories / 2, calls::toString);
+    }
+  }
+
+  @Test
   void changesJustBeforeABatchIsOpenedAffectOnlyTheirFiles(
       LocalCluster cluster, @TempDir Path folder) throws IOException {
     FileSystem files = alice.files();

@@ -40,7 +40,7 @@ final class AccessPolicy {
   private final Map<String, Integer> restored = new ConcurrentHashMap<>();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
-  private final Map<Location, Integer> hidden = new ConcurrentHashMap<>();
+  private final Map<Location, Reach> reaches = new ConcurrentHashMap<>();
 
   /// The items whose base has an inode that is no longer there.
   private final Map<Inode, Item> departed = new HashMap<>();
@@ -51,6 +51,15 @@ final class AccessPolicy {
   private ItemTree tree = new ItemTree(List.of());
 
   private record Location(Side side, String path) {}
+
+  /// The permission bits of the classes of users who can reach a directory on each side.
+  private record Reach(int source, int target) {
+    static final Reach ALL = new Reach(Modes.SHARED, Modes.SHARED);
+
+    int onlyAtTarget() {
+      return target & ~source;
+    }
+  }
 
   private record Inode(Side side, long id) {}
 
@@ -65,7 +74,7 @@ final class AccessPolicy {
   void startRound(ItemTree scanned) {
     tree = scanned;
     defaults.clear();
-    hidden.clear();
+    reaches.clear();
     departed.clear();
     lookalikes = null;
     for (Item item : scanned.all()) {
@@ -496,28 +505,30 @@ final class AccessPolicy {
     String directory = TreePath.parent(step.path());
     return step.target() == Side.REMOTE && !defaults(directory).isEmpty()
         ? 0
-        : hidden(step.target(), directory);
+        : reach(step.target(), directory).onlyAtTarget();
   }
 
-  private int hidden(Side target, String directory) throws IOException {
-    Integer known = hidden.get(new Location(target, directory));
-    if (known != null) {
-      return known;
-    }
-    int sourceReach = Modes.SHARED;
-    int targetReach = Modes.SHARED;
-    for (String at = directory; !at.isEmpty(); at = TreePath.parent(at)) {
-      Entries entries = current(at);
-      Attributes source = entries.on(target.other()).attributes();
-      Attributes own = entries.on(target).attributes();
-      if (source.mode() != own.mode()) {
-        own = pair.on(target).stat(at).attributes(); // This round may have changed it.
+  private Reach reach(Side target, String directory) throws IOException {
+    Location location = new Location(target, directory);
+    Reach known = directory.isEmpty() ? Reach.ALL : reaches.get(location);
+    if (known == null) {
+      Reach above = reach(target, TreePath.parent(directory));
+      Entries entries = current(directory);
+      Entry source = entries.on(target.other());
+      Entry own = entries.on(target);
+      if (tracker.isApplied(Step.Kind.MAKE_DIRECTORY, target, directory)) {
+        own = pair.state().base(directory).on(target);
       }
-      sourceReach &= Modes.searchers(source.mode());
-      targetReach &= Modes.searchers(own.mode());
+      if (source.attributes().mode() != own.attributes().mode()) {
+        own = pair.on(target).stat(directory); // This round may have changed it.
+      }
+      known =
+          new Reach(
+              above.source() & Modes.searchers(source.attributes().mode()),
+              above.target() & Modes.searchers(own.attributes().mode()));
+      reaches.put(location, known);
     }
-    hidden.put(new Location(target, directory), targetReach & ~sourceReach);
-    return targetReach & ~sourceReach;
+    return known;
   }
 
   private Entries current(String path) throws IOException {
