@@ -183,7 +183,7 @@ public final class BackgroundTasks {
     groups.addDataGroupInitializer(
         replica ->
             runner.every(
-                afterChanges(HALF_SECOND),
+                whileLeading(replica, HALF_SECOND),
                 "re-encryption of group " + replica.group(),
                 unlessPaused(Job.REENCRYPTION, new FileKeyReplacer(replica, keys)::run)));
   }

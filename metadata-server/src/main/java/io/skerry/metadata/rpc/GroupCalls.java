@@ -165,6 +165,15 @@ public final class GroupCalls {
     return recalling(replica, () -> readOnce(replica, staleness, checkingConflicts(query)));
   }
 
+  /// Like [#read], but returns empty instead of recalling a write delegation.
+  public <R> Optional<R> tryRead(GroupReplica replica, Query<R> query) {
+    try {
+      return Optional.of(readOnce(replica, Optional.empty(), checkingConflicts(query)));
+    } catch (WriteConflictException e) {
+      return Optional.empty();
+    }
+  }
+
   private <R> R readOnce(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
     if (!BlockingPolicy.mayBlock()) {
       Optional<View> localView =

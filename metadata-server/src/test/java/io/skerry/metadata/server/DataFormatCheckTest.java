@@ -28,7 +28,7 @@ final class DataFormatCheckTest {
     "group-1/snapshot/snapshot_9/identity, 0a02633110011807",
     "group-1/log/segment-3.log, 534b4552525900010000000000000007",
     "group-0/state/identity, 00070a0263311807",
-    "group-0/state/identity, 00ff0a0263311807",
+    "group-0/state/identity, 007f0a0263311807",
     "group-1/log/segment-3.log, 534b4552525900030000000000000007"
   })
   void anotherFormatIsRefusedAndLeftUnchanged(String name, String hex) throws Exception {

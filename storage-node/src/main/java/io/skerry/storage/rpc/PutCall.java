@@ -13,6 +13,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.CommitGroup;
 import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.transport.limit.CallAccount;
+import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
@@ -34,6 +35,9 @@ final class PutCall implements StreamObserver<BulkMessage<PutRequest>> {
   /// Allows for 4 MiB of plaintext with its tags, checksums and capabilities.
   static final int MAX_BYTES = 5 << 20;
 
+  /// Bounds the objects per call, which are not charged. Blocks can be compressed to a few bytes.
+  static final int MAX_BLOCKS = 2_048;
+
   private final ChunkCallContext context;
   private final PeerIdentity caller;
   private final PeerCertificate certificate = PeerCertificate.CURRENT.get();
@@ -50,6 +54,7 @@ final class PutCall implements StreamObserver<BulkMessage<PutRequest>> {
   private final AtomicBoolean replyScheduled = new AtomicBoolean();
   private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private long bytes;
+  private long blocks;
 
   /// Number of chunks that were admitted and have no result yet.
   private int unfinished;
@@ -77,11 +82,13 @@ final class PutCall implements StreamObserver<BulkMessage<PutRequest>> {
     charges.add(account.retainRequest());
     bytes += message.envelope().getSerializedSize();
     bytes += message.run().map(run -> run.bytes().length).orElse(0);
-    if (charges.size() > MAX_MESSAGES || bytes > MAX_BYTES) {
+    blocks += message.run().map(BlockRun::blocks).orElse(0);
+    if (charges.size() > MAX_MESSAGES || bytes > MAX_BYTES || blocks > MAX_BLOCKS) {
       fail(
           new ChunkRefusedException(
               ErrorCode.INVALID_ARGUMENT,
-              "a put is limited to " + MAX_MESSAGES + " messages and " + MAX_BYTES + " bytes"));
+              "a put is limited to %d messages, %d blocks and %d bytes"
+                  .formatted(MAX_MESSAGES, MAX_BLOCKS, MAX_BYTES)));
       return;
     }
     if (chunks.isEmpty() || message.envelope().hasHeader()) {

@@ -241,6 +241,9 @@ final class StorageServerTest {
 
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> alice.put(Collections.nCopies(6, large)));
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> alice.put(Collections.nCopies(257, tiny)));
+    List<ByteBuffer> shortBlocks = Collections.nCopies(1_025, ByteBuffer.allocate(17));
+    PutRequest fragmented = request(write(id), new TestChunk(1_025 << 12, 1 << 12, shortBlocks));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, () -> alice.put(List.of(fragmented, fragmented)));
     assertRejected(ErrorCode.CHUNK_NOT_FOUND, () -> alice.read(read(id), 0, 0));
   }
 

@@ -4,7 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
@@ -17,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -84,6 +87,25 @@ class P2CachedFilesTest {
     change.execute();
     assertFalse(Objects.requireNonNull(opened.get()).current().getAsBoolean(), name);
     assertFalse(isCached(name), name);
+  }
+
+  @Test
+  void burstOfLookupsListsTheDirectory() throws Exception {
+    eventually(
+        () -> {
+          String burst = UUID.randomUUID().toString();
+          writer.createDirectory(path(burst), 0755);
+          EntryAttributes mode = EntryAttributes.ofMode(0755);
+          writer.createAll(
+              IntStream.range(0, 100)
+                  .mapToObj(i -> NewEntry.directory(path(burst + "/" + i), mode))
+                  .toList());
+          for (int i = 0; i < 99 && !isCached(burst + "/99"); i++) {
+            CachedFiles.of(bob.files()).lookup(path(burst + "/" + i));
+            Thread.sleep(20); // Entries are delegated only after a cooldown.
+          }
+          return isCached(burst + "/99");
+        });
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -110,6 +111,21 @@ final class P2WriteDelegationTest {
 
       assertEquals(5, files.stat(path + "/renamed").size());
       assertEquals(200_000, files.stat(path + "/f1").size());
+      assertEquals(1, tree.recalled().getCount());
+    }
+  }
+
+  @Test
+  void lookupsOfSiblingsRecallNothing() throws Exception {
+    CachedFiles lookups = CachedFiles.of(other.files());
+    for (int i = 0; i < 100; i++) {
+      holder.files().createDirectory(parent + "/" + i, 0755);
+    }
+    try (DelegatedTree tree = tree()) {
+      for (int i = 0; i < 100; i++) {
+        lookups.lookup(parent + "/" + i);
+        assertFalse(other.files().exists(parent + "/missing" + i));
+      }
       assertEquals(1, tree.recalled().getCount());
     }
   }

@@ -103,59 +103,70 @@ final class DelegatedReads {
   /// path and its own inode (ADR 0030). If the whole page cannot be delegated, the entries that are
   /// not being modified still can.
   ListReply listEntries(ReadContext context, ListDirectory listing, Query<ListReply> query) {
-    DelegationTable table = context.replica().delegations();
-    long startNanos = table.nanos();
-    return calls.read(
-        context.replica(),
-        view -> {
-          ReadSet readSet = new ReadSet(view);
-          ListReply.Builder page = query.execute(readSet, view.index()).toBuilder();
-          if (!readSet.isDelegable()) {
-            return page.build();
-          }
-          Inode directory = listing.directory(view);
-          var _ = readSet.getForTraversal(directory.key());
-          Optional<DelegationInfo> fullDelegation =
-              tryGrant(table, context, readSet.dependencies(), startNanos);
-          if (fullDelegation.isPresent()) {
-            return page.setDelegation(fullDelegation.get())
-                .setListingKey(directory.id().value())
-                .build();
-          }
-          Set<DelegationKey> entries = new HashSet<>();
-          for (Entry entry : page.getEntriesList()) {
-            entries.add(new DelegationKey(directory.namespace(), entry.getAttributes().getInode()));
-          }
-          List<DelegationKey> changing = table.changingKeys(entries, startNanos);
-          if (changing.size() < entries.size()) {
-            Set<DelegationKey> stable = readSet.dentryDependencies(directory.id());
-            changing.forEach(stable::remove);
-            tryGrant(table, context, stable, startNanos).ifPresent(page::setEntryDelegation);
-          }
-          return page.build();
-        });
+    return calls.read(context.replica(), entriesQuery(context, listing, query));
   }
 
-  /// Returns digests of the siblings of a missing name, if they can be delegated.
+  /// Like [#listEntries], but returns empty instead of recalling a write delegation.
+  Optional<ListReply> tryListEntries(
+      ReadContext context, ListDirectory listing, Query<ListReply> query) {
+    return calls.tryRead(context.replica(), entriesQuery(context, listing, query));
+  }
+
+  private static GroupCalls.Query<ListReply> entriesQuery(
+      ReadContext context, ListDirectory listing, Query<ListReply> query) {
+    DelegationTable table = context.replica().delegations();
+    long startNanos = table.nanos();
+    return view -> {
+      ReadSet readSet = new ReadSet(view);
+      ListReply.Builder page = query.execute(readSet, view.index()).toBuilder();
+      if (!readSet.isDelegable()) {
+        return page.build();
+      }
+      Inode directory = listing.directory(view);
+      var _ = readSet.getForTraversal(directory.key());
+      Optional<DelegationInfo> fullDelegation =
+          tryGrant(table, context, readSet.dependencies(), startNanos);
+      if (fullDelegation.isPresent()) {
+        return page.setDelegation(fullDelegation.get())
+            .setListingKey(directory.id().value())
+            .build();
+      }
+      Set<DelegationKey> entries = new HashSet<>();
+      for (Entry entry : page.getEntriesList()) {
+        entries.add(new DelegationKey(directory.namespace(), entry.getAttributes().getInode()));
+      }
+      List<DelegationKey> changing = table.changingKeys(entries, startNanos);
+      if (changing.size() < entries.size()) {
+        Set<DelegationKey> stable = readSet.dentryDependencies(directory.id());
+        changing.forEach(stable::remove);
+        tryGrant(table, context, stable, startNanos).ifPresent(page::setEntryDelegation);
+      }
+      return page.build();
+    };
+  }
+
+  /// Returns digests of the siblings of a missing name, if they can be delegated without a recall.
   Optional<SiblingDigests> siblings(ReadContext context, Lookup query) {
     DelegationTable table = context.replica().delegations();
     long startNanos = table.nanos();
-    return calls.read(
-        context.replica(),
-        view -> {
-          ReadSet readSet = new ReadSet(view);
-          return query
-              .siblings(readSet)
-              .filter(_ -> readSet.isDelegable())
-              .flatMap(
-                  found ->
-                      tryGrant(
-                              table,
-                              context,
-                              readSet.siblingDependencies(found.directory()),
-                              startNanos)
-                          .map(granted -> toProto(found, granted)));
-        });
+    return calls
+        .tryRead(
+            context.replica(),
+            view -> {
+              ReadSet readSet = new ReadSet(view);
+              return query
+                  .siblings(readSet)
+                  .filter(_ -> readSet.isDelegable())
+                  .flatMap(
+                      found ->
+                          tryGrant(
+                                  table,
+                                  context,
+                                  readSet.siblingDependencies(found.directory()),
+                                  startNanos)
+                              .map(granted -> toProto(found, granted)));
+            })
+        .flatMap(found -> found);
   }
 
   private static SiblingDigests toProto(Lookup.Siblings found, DelegationInfo granted) {

@@ -228,9 +228,33 @@ final class MetadataReads {
         DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness);
     DelegatedReads.Query<ListReply> pageQuery =
         (rows, index) -> pages.list(query, rows, index, resolver.snapshot());
+    if (request.getSpeculative()) {
+      return prefetch(resolved, context, query, pageQuery).orElse(ListReply.getDefaultInstance());
+    }
     return request.getAcceptEntryDelegation() && context.wantsDelegation() && !namesOnly
         ? reads.listEntries(context, query, pageQuery)
         : reads.read(
             context, pageQuery, (page, granted) -> page.toBuilder().setDelegation(granted).build());
+  }
+
+  private Optional<ListReply> prefetch(
+      FileCalls.ResolvedFile directory,
+      DelegatedReads.ReadContext context,
+      ListDirectory listing,
+      DelegatedReads.Query<ListReply> query) {
+    if (!context.wantsDelegation() || listing.namesOnly()) {
+      return Optional.empty();
+    }
+    try {
+      return reads.tryListEntries(context, listing, query);
+    } catch (RpcException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      // The audit log gets a denial only if the lookups would be denied too.
+      Lookup search = new Lookup(directory.caller(), directory.target(), Permissions.EXECUTE);
+      var _ = calls.tryRead(context.replica(), search::execute);
+      return Optional.empty();
+    }
   }
 }

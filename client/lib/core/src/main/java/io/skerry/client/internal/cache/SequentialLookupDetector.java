@@ -64,6 +64,11 @@ final class SequentialLookupDetector {
     }
     lastAccess.put(directory, new Access(nowNanos, 0, Optional.empty()));
     FileRef followed = CacheKeys.parent(file).toBuilder().setFollow(true).build();
-    return Optional.of(ListRequest.newBuilder().setDirectory(followed).setLimit(ENTRIES).build());
+    return Optional.of(
+        ListRequest.newBuilder()
+            .setDirectory(followed)
+            .setLimit(ENTRIES)
+            .setSpeculative(true)
+            .build());
   }
 }

@@ -196,11 +196,9 @@ public final class StorageNodeTracker {
     return routes;
   }
 
-  /// Returns whether [#routes] saves traffic between sites by using a relay.
-  public boolean relaysToRemoteSite(List<ChunkReplica> members) {
-    return !site.isEmpty()
-        && routes(members).stream()
-            .anyMatch(it -> !it.forwardTo().isEmpty() && !it.first().site().equals(site));
+  /// Returns whether [#routes] saves traffic by using a relay.
+  public boolean usesRelay(List<ChunkReplica> members) {
+    return routes(members).stream().anyMatch(it -> !it.forwardTo().isEmpty());
   }
 
   /// Returns the bytes transferred per node.

@@ -254,7 +254,7 @@ public final class PendingChunk {
   private boolean fitsInBatch(int bytes) {
     return bytes <= ChunkUpload.MAX_PUT_BYTES
         && allocator.lastChunkBytes() < ChunkUpload.MAX_PUT_BYTES
-        && !context.nodes().relaysToRemoteSite(allocation.orElseThrow().members());
+        && !context.nodes().usesRelay(allocation.orElseThrow().members());
   }
 
   private void trackUpload(ChunkUpload attempt) {
