@@ -38,7 +38,7 @@ public final class ObservedClient {
                   new NamespaceSite(
                       name, handovers, wrap(FileSystem.class, files, observer), current);
               case Object other -> other;
-              case null -> Boolean.TRUE; // ignored for a void method
+              case null -> true; // ignored for a void method
             };
           } catch (InvocationTargetException e) {
             throw Objects.requireNonNull(e.getCause());

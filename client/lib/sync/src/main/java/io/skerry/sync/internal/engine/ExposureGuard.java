@@ -48,7 +48,11 @@ final class ExposureGuard {
   private final Set<String> approved = new HashSet<>();
   private final Set<String> hidden = new TreeSet<>();
 
-  /// The remote texts of the ignore files that this round will download.
+  /// The remote ignore files that this round has tried to read.
+  private final Set<String> examined = new HashSet<>();
+
+  /// The remote texts of the ignore files that this round will download, or an earlier one failed
+  /// to.
   private final Map<String, String> incoming = new HashMap<>();
 
   ExposureGuard(PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds)
@@ -107,8 +111,8 @@ final class ExposureGuard {
       }
       if (pair.options().direction().modifies(Side.LOCAL)
           && !item.on(Side.REMOTE).sameVersion(item.base().remote())
-          && tree.ancestors(item.path()).stream()
-              .allMatch(it -> it.on(Side.REMOTE).isDirectory())) {
+          && tree.ancestors(item.path()).stream().allMatch(it -> it.on(Side.REMOTE).isDirectory())
+          && examined.add(item.path())) {
         try {
           incoming.put(item.path(), IgnoreRules.read(pair.remote(), item.path()));
           directories.add(directory);
@@ -302,7 +306,8 @@ final class ExposureGuard {
 
   /// Has the directories whose ignore files have changed scanned again.
   void afterExecution(List<Step> steps) throws IOException {
-    incoming.clear();
+    incoming.keySet().retainAll(tracker.problemPaths());
+    examined.clear();
     for (Step step : steps) {
       if (changesRules(step) && !isUnchanged(step)) {
         tracker.revisit(TreePath.parent(step.path()));
@@ -338,8 +343,7 @@ final class ExposureGuard {
     Set<String> unscanned = new HashSet<>();
     for (Problem problem : problems) {
       open.add(problem.path());
-      if ((problem.kind() == Problem.Kind.ERROR || problem.kind() == Problem.Kind.BUSY)
-          && (problem.path().isEmpty() || state.base(problem.path()).local().isDirectory())) {
+      if (mayBeUnscanned(problem)) {
         unscanned.add(problem.path());
       }
     }
@@ -356,6 +360,21 @@ final class ExposureGuard {
       if (!TreePath.isWithinAny(path, open)) {
         state.removeProperty(EXPOSED, path);
       }
+    }
+  }
+
+  /// Returns whether a problem concerns a directory that was unreadable, or that is new and may
+  /// thus contain deferred ones.
+  private boolean mayBeUnscanned(Problem problem) throws IOException {
+    String path = problem.path();
+    if (path.isEmpty() || state.base(path).local().isDirectory()) {
+      return problem.kind() == Problem.Kind.ERROR || problem.kind() == Problem.Kind.BUSY;
+    }
+    try {
+      return problem.kind() != Problem.Kind.EXPOSED && pair.local().stat(path).isDirectory();
+    } catch (IOException e) {
+      pair.describe(path, e);
+      return true;
     }
   }
 }

@@ -163,10 +163,14 @@ final class Pass {
         }
       }
       if (!portion.isEmpty()) {
-        runRounds(portion, Set.of());
+        Set<String> paths = new HashSet<>(portion);
+        if (size > 1) { // Otherwise the last portion has made no progress.
+          paths.addAll(restrictions.paths()); // One may have been moved into the portion.
+        }
+        runRounds(paths, Set.of());
       }
       portion.removeAll(deferred);
-      size = Math.min(newEntriesPerRound, 2 * portion.size() + 1);
+      size = 1 + Math.min(newEntriesPerRound, 2 * portion.size());
     }
   }
 
@@ -202,13 +206,15 @@ final class Pass {
       tracker.startRound(scope);
       scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
     }
-    Set<String> changed = exposure.readChanges(scanned, scope);
-    if (changed.isEmpty()) {
-      return scanned;
+    // Each scan can reach further ignore files, because it defers other directories.
+    for (Set<String> changed = exposure.readChanges(scanned, scope);
+        !changed.isEmpty();
+        changed = exposure.readChanges(scanned, scope)) {
+      scope.addAll(changed);
+      tracker.startRound(scope);
+      scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
     }
-    scope.addAll(changed);
-    tracker.startRound(scope);
-    return scan(side -> whole.contains(side) ? Set.of("") : scope);
+    return scanned;
   }
 
   private void runRound(Set<String> scope, Set<Side> whole) throws IOException {

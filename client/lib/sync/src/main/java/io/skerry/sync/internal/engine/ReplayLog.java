@@ -23,8 +23,8 @@ import java.util.function.ToLongFunction;
 ///
 /// The log is an annotation of the closest remaining directory: the ID of the failover, and a hash
 /// of the name, size and time of each version. Without a record, a version is kept. A superseded
-/// version's record has the former primary's sequence by which it ended. It does not apply to a
-/// later observation, because a rename may have brought the version back.
+/// version's record has the former primary's sequence from which its end was seen. It does not
+/// apply to a later observation, because a rename may have brought the version back.
 public final class ReplayLog {
   private static final int MAX_VERSIONS = 4_000;
 
@@ -97,8 +97,8 @@ public final class ReplayLog {
       keys.put(key(at, change), Long.MAX_VALUE);
       for (Ancestor ancestor : change.ancestors()) {
         Entry version = ancestor.entries().remote();
-        keys.merge(key(at, path, version, false), ancestor.endedBy(), Math::max);
-        keys.merge(key(at, path, version, ancestor.deleted()), ancestor.endedBy(), Math::max);
+        keys.merge(key(at, path, version, false), ancestor.endSeenFrom(), Math::max);
+        keys.merge(key(at, path, version, ancestor.deleted()), ancestor.endSeenFrom(), Math::max);
       }
     }
     pair.parallel()

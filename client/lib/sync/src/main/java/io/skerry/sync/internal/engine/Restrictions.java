@@ -75,6 +75,11 @@ final class Restrictions {
     store();
   }
 
+  /// Returns the paths that have or had a restriction.
+  Set<String> paths() {
+    return Set.copyOf(marks.keySet());
+  }
+
   void startScan() {
     defaults.clear();
     lost.clear();

@@ -24,8 +24,8 @@ public record LostChange(
   ///
   /// @param old whether it existed at or before the recovery point
   /// @param deleted whether it ended with a deletion or a rename
-  /// @param endedBy the former primary's sequence at or before which it ended
-  public record Ancestor(Entries entries, boolean old, boolean deleted, long endedBy) {}
+  /// @param endSeenFrom the former primary's sequence at the start of the pass that saw it end
+  public record Ancestor(Entries entries, boolean old, boolean deleted, long endSeenFrom) {}
 
   public LostChange {
     ancestors = List.copyOf(ancestors);
@@ -60,7 +60,7 @@ public record LostChange(
     row.put(failover.site()).put(failover.id()).put(failover.sequence()).put(failover.snapshot());
     row.put(held).put(seenAfterRecoveryPoint).put(seenBy).put(ancestors.size());
     ancestors.forEach(
-        it -> row.put(it.entries()).put(it.old()).put(it.deleted()).put(it.endedBy()));
+        it -> row.put(it.entries()).put(it.old()).put(it.deleted()).put(it.endSeenFrom()));
     return row;
   }
 }

@@ -244,7 +244,7 @@ public final class SyncState implements Closeable {
     Row old = seenFrom == NO_SEQUENCE ? null : row(path).orElse(null);
     boolean same = old != null && old.entries().remote().matches(entries.remote());
     if (old != null && !same && succeeds) {
-      RecordCodec value = old.write().put(seenBy).put(entries.local().isAbsent());
+      RecordCodec value = old.write().put(seenBy).put(entries.local().isAbsent()).put(seenFrom);
       database.execute("INSERT INTO history VALUES (NULL, ?)", encrypt(HISTORY, value));
       database.execute("DELETE FROM history WHERE id <= last_insert_rowid() - " + MAX_HISTORY);
     }
@@ -287,12 +287,11 @@ public final class SyncState implements Closeable {
           Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
           for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
             Row row = Row.read(value);
-            long endedBy = value.number();
-            if (endedBy > relocation.sequence()) {
+            if (value.number() > relocation.sequence()) {
               boolean old = row.seenBy() <= relocation.sequence();
               ancestors
                   .computeIfAbsent(row.path(), path -> new ArrayList<>())
-                  .add(new LostChange.Ancestor(row.entries(), old, value.flag(), endedBy));
+                  .add(new LostChange.Ancestor(row.entries(), old, value.flag(), value.number()));
             }
           }
           database.execute("DELETE FROM " + HISTORY);

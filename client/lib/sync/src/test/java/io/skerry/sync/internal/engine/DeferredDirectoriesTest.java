@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,12 +86,7 @@ class DeferredDirectoriesTest extends TwoClientFixture {
   @Test
   void refusedDirectoryIsReportedAndRetried() throws IOException {
     writeTree(laptop.disk, "f");
-    laptop.remote.interceptor =
-        (call, path) -> {
-          if (call.equals("MakeDirectory") && path.equals("new/50")) {
-            throw new AccessDeniedException(path);
-          }
-        };
+    refuse(laptop.remote, "MakeDirectory", "new/50");
 
     SyncReport report = laptop.trySync();
 
@@ -98,5 +94,55 @@ class DeferredDirectoriesTest extends TwoClientFixture {
     assertEquals(DIRECTORIES - 1, report.uploaded().files());
     laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
     assertEquals(1, laptop.sync().uploaded().files());
+  }
+
+  private static void refuse(MemoryEndpoint endpoint, String refusedCall, String refusedPath) {
+    endpoint.interceptor =
+        (call, path) -> {
+          if (call.equals(refusedCall) && path.equals(refusedPath)) {
+            throw new AccessDeniedException(path);
+          }
+        };
+  }
+
+  private boolean hasUploadedKey() {
+    return cluster.contents().keySet().stream().anyMatch(path -> path.endsWith(".key"));
+  }
+
+  @Test
+  void removedRuleStillProtectsADeferredDirectoryThatCouldNotBeCreated() throws IOException {
+    laptop.disk.write(".skerryignore", "*.key");
+    laptop.sync();
+    writeTree(laptop.disk, "secret.key");
+    cluster.write(".skerryignore", "");
+    refuse(laptop.remote, "MakeDirectory", "new");
+    laptop.trySync();
+    laptop.pair.sync(Scan.CHANGES);
+
+    laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
+    assertEquals(DIRECTORIES, laptop.trySync().problems().size());
+    assertFalse(hasUploadedKey());
+  }
+
+  @Test
+  void remoteRuleAppliesToADirectoryThatOnlyTheSecondScanReaches() throws IOException {
+    writeTree(laptop.disk, "f");
+    laptop.disk.write("other/secret.key", "x");
+    cluster.write(".skerryignore", "new");
+    cluster.write("other/.skerryignore", "*.key");
+
+    laptop.sync();
+
+    assertFalse(hasUploadedKey());
+  }
+
+  @Test
+  void remoteRuleAppliesToDeferredDirectoriesAlthoughItsDownloadFails() throws IOException {
+    writeTree(laptop.disk, "secret.key");
+    cluster.write(".skerryignore", "*.key");
+    refuse(laptop.local, "Write", ".skerryignore");
+
+    assertEquals(List.of("ERROR .skerryignore"), problems(laptop.trySync()));
+    assertFalse(hasUploadedKey());
   }
 }
