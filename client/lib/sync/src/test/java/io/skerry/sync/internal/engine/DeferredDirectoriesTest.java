@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.sync.OfflineException;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +67,22 @@ class DeferredDirectoriesTest extends TwoClientFixture {
 
     assertEquals(List.of(1L, 0L), List.of(uploaded.moved(), uploaded.deleted()));
     assertEquals(laptop.disk.contents(), cluster.contents());
+  }
+
+  @Test
+  void restrictedFileThatIsMovedIntoADeferredDirectoryIsRenamed() throws IOException {
+    Entry restricted = cluster.entry("f");
+    PosixMetadata noAcl = new PosixMetadata("", "", List.of(), List.of(), Map.of());
+    String mark =
+        "%d false %d %s"
+            .formatted(restricted.id(), restricted.attributes().mode() & 077, noAcl.encode());
+    laptop.state.setProperty("restricted", "f", mark); // A memory tree has no default ACLs.
+    writeTree(laptop.disk, "g");
+    laptop.remote.once("Write", (call, path) -> laptop.disk.rename("f", "new/99/sub/f"));
+
+    laptop.sync();
+
+    assertEquals(restricted.id(), cluster.entry("new/99/sub/f").id());
   }
 
   @Test
