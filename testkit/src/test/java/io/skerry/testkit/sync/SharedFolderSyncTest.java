@@ -31,6 +31,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two users with different rights synchronize one directory.
 @Tag("e2e")
@@ -164,6 +167,23 @@ class SharedFolderSyncTest {
     alice.sync();
     bob.sync();
     assertEquals(0, alice.sync() + bob.sync());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 6})
+  void damagedPagesOfTheStateLeadToAUnion(int firstPage) throws IOException {
+    alice.save("doc", "alice", 0644);
+    alice.sync();
+    Path state = alice.folder.resolve(".skerry-sync/state.db");
+    byte[] bytes = Files.readAllBytes(state);
+    Arrays.fill(bytes, firstPage * 4096, bytes.length, (byte) 0x5a);
+    Files.write(state, bytes);
+    alice.save("new", "alice", 0644);
+
+    converge();
+
+    assertEquals("alice", bob.read("new"));
+    assertTrue(alice.notices.toString().contains("damaged"), alice.notices::toString);
   }
 
   @Test

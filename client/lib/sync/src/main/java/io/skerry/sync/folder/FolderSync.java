@@ -20,6 +20,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.folder.FolderEndpoint;
+import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.RecordCipher;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
@@ -238,6 +239,11 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     trust.claim();
     SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
     resources.push(state);
+    try {
+      var unused = state.properties(USES);
+    } catch (Database.CorruptException e) {
+      state.replaceDamaged();
+    }
     if (state.wasDamaged()) {
       listener.notice("the sync state was damaged");
     }

@@ -115,7 +115,7 @@ final class MoveGuard {
         .anyMatch(item -> hasDeparted(item, Side.LOCAL) || hasDeparted(item, Side.REMOTE));
   }
 
-  private static boolean hasDeparted(Item item, Side side) {
+  static boolean hasDeparted(Item item, Side side) {
     Entry entry = item.on(side);
     Entry agreed = item.base().on(side);
     return item.hasBase()

@@ -57,6 +57,11 @@ final class Pass {
   private final NavigableSet<String> deferred = new TreeSet<>();
   private final int newEntriesPerRound;
 
+  /// The paths that a local entry is known to have left.
+  private final Set<String> departed = new HashSet<>();
+
+  private boolean hasScanned;
+
   /// Why [#makeRoom] could not rename an entry, by the new path.
   private final Map<String, String> unmovable = new HashMap<>();
 
@@ -194,7 +199,8 @@ final class Pass {
 
   /// Scans again if the first scan shows that ignore rules have changed, or that an entry has left
   /// its path and may thus have moved to one with a problem.
-  private ItemTree scanRound(Set<String> dirty, Set<Side> whole) throws IOException {
+  private ItemTree scanRound(Set<String> dirty, Set<Side> requested) throws IOException {
+    Set<Side> whole = new HashSet<>(requested);
     Set<String> scope = new HashSet<>(dirty);
     scope.addAll(Selection.directoriesOfIgnoreFiles(pair.options(), dirty));
     if (!scope.isEmpty()) {
@@ -202,7 +208,11 @@ final class Pass {
     }
     tracker.startRound(scope);
     ItemTree scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
-    if (MoveGuard.hasDepartures(scanned) && scope.addAll(tracker.problemPaths())) {
+    boolean unexplained = recordDepartures(scanned);
+    if (unexplained) {
+      whole.add(Side.LOCAL);
+    }
+    if ((MoveGuard.hasDepartures(scanned) && scope.addAll(tracker.problemPaths())) || unexplained) {
       tracker.startRound(scope);
       scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
     }
@@ -215,6 +225,22 @@ final class Pass {
       scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
     }
     return scanned;
+  }
+
+  /// Returns whether only a new scan of the whole folder can tell where a local entry has gone.
+  /// That is so if it has left since the first round, for which the hints were collected. A
+  /// restricted entry that was moved during a scan must not be missed either, because it would
+  /// become public.
+  private boolean recordDepartures(ItemTree scanned) {
+    boolean unexplained = false;
+    for (Item item : scanned.all()) {
+      if (MoveGuard.hasDeparted(item, Side.LOCAL) && departed.add(item.path())) {
+        unexplained |=
+            hasScanned || (item.on(Side.LOCAL).isAbsent() && restrictions.covers(item.path()));
+      }
+    }
+    hasScanned = true;
+    return unexplained && pair.local().isHashing();
   }
 
   private void runRound(Set<String> scope, Set<Side> whole) throws IOException {

@@ -80,6 +80,11 @@ final class Restrictions {
     return Set.copyOf(marks.keySet());
   }
 
+  /// Returns whether a path or one of its ancestors has or had a restriction.
+  boolean covers(String path) {
+    return !marks.isEmpty() && TreePath.isWithinAny(path, marks.keySet());
+  }
+
   void startScan() {
     defaults.clear();
     lost.clear();

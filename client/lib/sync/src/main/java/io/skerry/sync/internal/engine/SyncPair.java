@@ -205,7 +205,11 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Discards the base. The next pass forms the union of both sides and deletes nothing.
   public synchronized void reset() throws IOException {
-    ExposureGuard.clearBase(state);
+    try {
+      ExposureGuard.clearBase(state);
+    } catch (Database.CorruptException e) {
+      state.replaceDamaged();
+    }
   }
 
   /// Calls `onChange`, on any thread, whenever an endpoint may have changed.

@@ -124,6 +124,7 @@ public final class SyncState implements Closeable {
   public void replaceDamaged() throws IOException {
     database.close();
     database = replace(file);
+    wasDamaged = true;
   }
 
   private static Database replace(Optional<Path> file) throws IOException {

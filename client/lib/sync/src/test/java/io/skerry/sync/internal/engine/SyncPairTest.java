@@ -46,6 +46,20 @@ class SyncPairTest extends TwoClientFixture {
     assertEquals(List.of("loser"), copiesOf("f"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"d/g", "d"})
+  void entryThatIsRenamedDuringItsUploadArrivesWithItsAcl(String from) throws IOException {
+    cluster.addAcl(from);
+    laptop.sync();
+    laptop.disk.write("d/g", "edited");
+    laptop.local.once("verify", (call, path) -> laptop.disk.rename(from, "moved"));
+
+    laptop.sync();
+
+    assertEquals(laptop.disk.contents(), cluster.contents());
+    assertTrue(cluster.entry("moved").attributes().hasAcl());
+  }
+
   @Test
   void deselectedFilesAreNeitherCopiedNorDeleted() throws IOException {
     laptop.restart(laptop.options.withSubtrees(List.of("e/in")));

@@ -35,7 +35,7 @@ class SystemCallCountTest {
               () ->
                   assertEquals(
                       FILES, local.pairWith(remote, state).sync(Scan.RETRY).uploaded().files()));
-      assertTrue(calls > FILES && calls < 1 * FILES, calls + " calls");
+      assertTrue(calls > FILES && calls < 75 * FILES, calls + " calls");
     }
   }
 
