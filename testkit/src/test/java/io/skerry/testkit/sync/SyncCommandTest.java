@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SyncCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final String remote = "/demo/sync-" + UUID.randomUUID();
+  private String remote = "/demo/sync-" + UUID.randomUUID();
   @TempDir Path home;
   private CliRun cli;
 
@@ -196,6 +196,9 @@ class SyncCommandTest {
   void conflictsFollowTheirPatternsAndAreResolvedOffline() throws IOException {
     String sync =
         "sync --device pc --conflict *.md=merge --conflict d/=manual --conflict keep-both b @";
+    String namespace = "merge-" + UUID.randomUUID(); // Unlike /demo, it keeps versions.
+    run("--as admin namespace create " + namespace + " --owner alice");
+    remote = "/" + namespace + "/folder";
     List<String> names = List.of("f", "f.md", "d/f.md");
     for (String name : names) {
       write("a/" + name, "1\n2\n3\n");
