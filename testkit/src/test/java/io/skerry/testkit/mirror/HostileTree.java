@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.client.FileAttributes.SetMode;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
+import io.skerry.client.OpenOutcome;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
@@ -95,6 +96,9 @@ final class HostileTree {
               }
               try {
                 Object result = method.invoke(real, args);
+                if (result instanceof List<?> outcomes && method.getName().equals("openAll")) {
+                  return outcomes.stream().map(HostileTree::withInvalidReader).toList();
+                }
                 return result instanceof FileSystem || result instanceof FileReader
                     ? withInvalidContent(method.getReturnType(), result)
                     : result;
@@ -102,6 +106,12 @@ final class HostileTree {
                 throw Objects.requireNonNull(e.getCause());
               }
             }));
+  }
+
+  private static Object withInvalidReader(Object outcome) {
+    return outcome instanceof OpenOutcome.Opened(FileReader reader)
+        ? new OpenOutcome.Opened(withInvalidContent(FileReader.class, reader))
+        : outcome;
   }
 
   private static final class InvalidStream extends InputStream {
