@@ -228,13 +228,13 @@ final class MetadataReads {
         DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness);
     DelegatedReads.Query<ListReply> pageQuery =
         (rows, index) -> pages.list(query, rows, index, resolver.snapshot());
-    if (request.getSpeculative()) {
-      return prefetch(resolved, context, query, pageQuery).orElse(ListReply.getDefaultInstance());
+    if (!request.getAcceptEntryDelegation() || !context.wantsDelegation() || namesOnly) {
+      return reads.read(
+          context, pageQuery, (page, granted) -> page.toBuilder().setDelegation(granted).build());
     }
-    return request.getAcceptEntryDelegation() && context.wantsDelegation() && !namesOnly
-        ? reads.listEntries(context, query, pageQuery)
-        : reads.read(
-            context, pageQuery, (page, granted) -> page.toBuilder().setDelegation(granted).build());
+    return request.getSpeculative()
+        ? prefetch(resolved, context, query, pageQuery).orElse(ListReply.getDefaultInstance())
+        : reads.listEntries(context, query, pageQuery);
   }
 
   private Optional<ListReply> prefetch(
@@ -242,9 +242,6 @@ final class MetadataReads {
       DelegatedReads.ReadContext context,
       ListDirectory listing,
       DelegatedReads.Query<ListReply> query) {
-    if (!context.wantsDelegation() || listing.namesOnly()) {
-      return Optional.empty();
-    }
     try {
       return reads.tryListEntries(context, listing, query);
     } catch (RpcException e) {
