@@ -32,7 +32,7 @@ def verify_sbom(tree, sbom):
     shipped = {
         (str(path.relative_to(tree)), hashlib.sha256(path.read_bytes()).hexdigest())
         for path in [*tree.glob("lib/**/*"), *tree.glob("runtime/**/*")]
-        if path.is_file()
+        if path.is_file() and path != tree / "lib/build-id"  # a hash of the other files
     }
     require(listed == shipped, f"the SBOM and the archive differ in {sorted({path for path, _ in listed ^ shipped})}")
     require(any(it.get("purl", "").startswith("pkg:npm/") for it in flatten(sbom)), "the SBOM lists no web assets")
