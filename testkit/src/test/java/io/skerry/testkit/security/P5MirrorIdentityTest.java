@@ -86,6 +86,7 @@ class P5MirrorIdentityTest {
           "EndSession",
           "ExchangeProgress",
           "KeepPartnerToken",
+          "OpenFiles", // Only its entries do.
           "Multiplex");
 
   private static Skerry admin;
@@ -208,6 +209,7 @@ class P5MirrorIdentityTest {
     for (String path : List.of(secret, InodePath.of(secret, inode), PinnedPath.of(secret, inode))) {
       assertFails(ErrorCode.PERMISSION_DENIED, () -> Contents.read(files, path));
       assertFails(ErrorCode.PERMISSION_DENIED, () -> files.truncate(path, 0));
+      assertFails(ErrorCode.PERMISSION_DENIED, files.openAll(List.of(path)).getFirst()::reader);
     }
     for (String path :
         List.of("/confined/absolute", "/confined/relative/secret", "/confined/.." + secret)) {
