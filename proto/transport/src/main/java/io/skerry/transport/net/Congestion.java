@@ -18,6 +18,8 @@ public final class Congestion {
 
   private static final long MAX_CONGESTED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private static final long SATURATED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /// Limits the weight of a single gap, which could be a local process pause.
   private static final long MAX_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -45,6 +47,11 @@ public final class Congestion {
   /// Returns whether the link was recently the bottleneck.
   public boolean isCongested() {
     return congestedUntil - clock.getAsLong() > 0;
+  }
+
+  /// Returns whether the link has been the bottleneck for longer than a busy process pauses.
+  public boolean isSaturated() {
+    return congestedUntil - clock.getAsLong() > SATURATED_NANOS;
   }
 
   /// Overlapping delays count once, even if both directions are congested.

@@ -37,6 +37,15 @@ final class CongestionTest {
   }
 
   @Test
+  void onlyALastingDelaySaturatesTheLink() {
+    receive(1, TLS_RECORD_BYTES / 2, 1_000_000); // The sender pauses twice within a record.
+    assertTrue(congestion.isCongested());
+    assertFalse(congestion.isSaturated());
+    receive(100, 1_448, 1_448);
+    assertTrue(congestion.isSaturated());
+  }
+
+  @Test
   void oneMegabytePerSecondCountsAsNinetyPercentDelay() {
     receive(100, 1_448, 1_448);
     assertEquals(0.89, delayFraction(), 0.02);

@@ -441,7 +441,7 @@ public final class ChunkUpload {
           .record(
               members.stream()
                   .filter(it -> !it.isRelayed() && it.failure().isEmpty())
-                  .map(it -> congestion(it.member()).isCongested())
+                  .map(it -> congestion(it.member()).isSaturated())
                   .toList());
     }
     monitor.notifyAll();

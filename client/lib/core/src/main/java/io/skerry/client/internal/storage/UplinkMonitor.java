@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /// node. Thread-safe.
 final class UplinkMonitor {
   /// Spans the pauses between the files of a transfer.
-  static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(5);
+  static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final LongSupplier clock;
   private long slowUntil;
@@ -22,7 +22,7 @@ final class UplinkMonitor {
   /// Records the state of the links that an upload has just used. Only two or more congested links
   /// point at the client. Afterwards, one is enough, because a forwarded upload uses only one.
   ///
-  /// @param congested whether each link is congested
+  /// @param congested whether each link is saturated; a short delay is more likely the client's CPU
   synchronized void record(List<Boolean> congested) {
     if (!congested.isEmpty() && !congested.contains(false) && (congested.size() > 1 || isSlow())) {
       slowUntil = clock.getAsLong() + MEMORY_NANOS;
