@@ -120,6 +120,7 @@
     <version.jackson>2.22.4</version.jackson>
     <version.jetty>12.1.15</version.jetty>
     <version.jgit>7.8.1.202611041320-r</version.jgit>
+    <version.jimfs>1.3.1</version.jimfs>
     <version.jna>5.19.1</version.jna>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
@@ -345,6 +346,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${version.picocli}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${version.jimfs}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
