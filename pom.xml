@@ -57,7 +57,7 @@
          themselves. Nothing can depend on a new module until it is added to its layer. -->
     <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon,io.skerry:skerry-store</layer.proto>
     <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
-    <layer.lib>io.skerry:skerry-client,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
+    <layer.lib>io.skerry:skerry-client-core,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync-core,io.skerry:skerry-provision</layer.lib>
     <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-web,io.skerry:skerry-console,io.skerry:skerry-s3</layer.services>
     <layer.dev>io.skerry:skerry-localcluster</layer.dev>
     <layer.frontends>io.skerry:skerry-cli,io.skerry:skerry-fuse,io.skerry:skerry-client-hadoop</layer.frontends>
@@ -221,7 +221,7 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
-        <artifactId>skerry-sync</artifactId>
+        <artifactId>skerry-sync-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -256,7 +256,7 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
-        <artifactId>skerry-client</artifactId>
+        <artifactId>skerry-client-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
@@ -65,7 +65,7 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-sync</artifactId>
+      <artifactId>skerry-sync-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <!-- For configuration templates only; keeps Logback out of the command line. -->
     <dependency>

@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.cryptools</groupId>
@@ -41,7 +41,7 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-sync</artifactId>
+      <artifactId>skerry-sync-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>

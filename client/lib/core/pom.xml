@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>skerry-client</artifactId>
+  <artifactId>skerry-client-core</artifactId>
 
   <name>Skerry Client</name>
   <description>The Java client library, on which all front ends are built.</description>

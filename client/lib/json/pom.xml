@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

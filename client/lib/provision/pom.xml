@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <!-- For configuration templates only; the exclusions keep Logback out of the command line. Like that module, and
          unlike the other libraries, this one needs Java 25. -->

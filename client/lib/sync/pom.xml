@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>skerry-sync</artifactId>
+  <artifactId>skerry-sync-core</artifactId>
 
   <name>Skerry Sync</name>
   <description>Two-way synchronization of folders and offline replicas with a cluster.</description>
@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>

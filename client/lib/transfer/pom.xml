@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>

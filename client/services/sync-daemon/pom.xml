@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-sync</artifactId>
+      <artifactId>skerry-sync-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>

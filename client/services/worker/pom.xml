@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-client</artifactId>
+      <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.cryptools</groupId>
@@ -63,7 +63,7 @@
       <dependencies>
         <dependency>
           <groupId>io.skerry</groupId>
-          <artifactId>skerry-client</artifactId>
+          <artifactId>skerry-client-core</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
