@@ -519,12 +519,9 @@
         <version>${version.jts}</version>
       </dependency>
       <dependency>
-        <!-- The "cloud" variant is a sixth of the full size. It supports Linux on x86-64 and AArch64, and macOS on
-             AArch64. -->
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${version.zstd}</version>
-        <classifier>cloud</classifier>
       </dependency>
       <dependency>
         <!-- url-connection-client replaces the excluded HTTP clients. -->

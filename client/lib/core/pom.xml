@@ -33,7 +33,6 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <classifier>cloud</classifier>
     </dependency>
     <dependency>
       <groupId>software.amazon.cryptools</groupId>

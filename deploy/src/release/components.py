@@ -18,10 +18,10 @@ import zipfile
 from pathlib import Path
 from urllib.parse import parse_qs, quote, urlsplit
 
-# RocksDB and SQLite include 90 MB of libraries for other platforms, and PDF.js 7 MB of builds and source maps that the
-# console does not serve. Other jars keep their files, and their original digests.
+# RocksDB, SQLite and Zstandard include 95 MB of libraries for other platforms, and PDF.js 7 MB of builds and source maps
+# that the console does not serve. Other jars keep their files, and their original digests.
 UNUSED_FILE = re.compile(
-    r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)"
+    r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)|(?!linux/amd64/).*/libzstd-jni-"
     r"|.*/pdfjs-dist/[^/]+/(?!legacy/build/pdf(\.worker)?\.min\.mjs$)(build|legacy|web|types|image_decoders)/"
 )
 LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
