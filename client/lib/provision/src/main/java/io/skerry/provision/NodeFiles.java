@@ -8,18 +8,16 @@ import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 
 /// Writes the credentials and configuration of a server or user that has joined a cluster.
 public final class NodeFiles {
-  private static final String PRIVATE_DIR = "rwx------";
-
   private NodeFiles() {}
 
   /// The addresses of one server, each as `host:port`.
@@ -43,10 +41,10 @@ public final class NodeFiles {
     DurableFiles.replace(dir.resolve("key.pem"), identity.privateKey(), FileProtection.PRIVATE);
   }
 
-  /// Creates a directory with mode 0700.
+  /// Creates a private directory, or makes an existing one private.
   public static void createPrivateDir(Path dir) throws IOException {
     Files.createDirectories(dir);
-    Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString(PRIVATE_DIR));
+    PrivateFiles.restrict(dir);
   }
 
   /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.

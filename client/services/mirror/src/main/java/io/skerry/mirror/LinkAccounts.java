@@ -193,7 +193,7 @@ final class LinkAccounts {
     }
     Set<Translation> all = Set.copyOf(used);
     if (!recorded.equals(Optional.of(all))) {
-      PrivateFiles.write(
+      StateFiles.write(
           link.directory().path().resolve(FILE),
           all.stream()
               .map(it -> (it.isGroup() ? "g " : "u ") + it.local() + ' ' + it.remote() + '\n')

@@ -110,14 +110,14 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
 
   /// Stores the description atomically, and then removes the identities of earlier pairings.
   void write() throws IOException {
-    PrivateFiles.write(
+    StateFiles.write(
         path.resolve(DESCRIPTION),
         "id=" + id + "\nname=" + name + '\n' + text("local", local) + text("remote", remote));
-    for (Path entry : PrivateFiles.list(path)) {
+    for (Path entry : StateFiles.list(path)) {
       if (isLeftByPairing(entry)
           && !entry.equals(local.identity())
           && !entry.equals(remote.identity())) {
-        PrivateFiles.delete(entry);
+        StateFiles.delete(entry);
       }
     }
   }
@@ -145,9 +145,9 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
 
   /// Removes what the service has cached. A running service keeps its lock.
   void deleteState() throws IOException {
-    for (Path entry : PrivateFiles.list(path)) {
+    for (Path entry : StateFiles.list(path)) {
       if (!isLeftByPairing(entry) && !entry.endsWith(DESCRIPTION) && !entry.endsWith(LOCK)) {
-        PrivateFiles.delete(entry);
+        StateFiles.delete(entry);
       }
     }
   }
@@ -158,6 +158,6 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
       return;
     }
     Files.deleteIfExists(path.resolve(DESCRIPTION));
-    PrivateFiles.delete(path);
+    StateFiles.delete(path);
   }
 }

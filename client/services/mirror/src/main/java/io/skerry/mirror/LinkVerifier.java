@@ -70,7 +70,7 @@ final class LinkVerifier {
           Stream.concat(last.paths().stream(), Stream.of(line)).limit(MAX_PATHS).toList();
       last = new Verification(last.files(), last.bytes(), last.divergent() + 1, paths);
       try {
-        PrivateFiles.write(file, due + "\n" + last.format());
+        StateFiles.write(file, due + "\n" + last.format());
       } catch (IOException e) {
         link.log().accept("cannot write " + file + ": " + e.getMessage());
       }
@@ -171,6 +171,6 @@ final class LinkVerifier {
 
   private synchronized void schedule(Duration delay) throws IOException {
     due = Instant.now().plus(delay);
-    PrivateFiles.write(file, due + "\n" + last.format());
+    StateFiles.write(file, due + "\n" + last.format());
   }
 }

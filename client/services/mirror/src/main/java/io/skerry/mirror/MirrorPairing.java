@@ -165,7 +165,7 @@ public final class MirrorPairing {
   public static synchronized Result pair(Skerry admin, Path root, Request request)
       throws IOException {
     PairingPlan plan = PairingPlan.of(admin, request);
-    PrivateFiles.createDirectories(root);
+    StateFiles.createDirectories(root);
     try (FileChannel lock =
         FileChannel.open(
             root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -195,7 +195,7 @@ public final class MirrorPairing {
         own.endPairing();
       }
     }
-    PrivateFiles.delete(pending);
+    StateFiles.delete(pending);
     MirrorLink row = mirrors.get(namespace, plan.id());
     if (existed && plan.request().settings().isPresent()) {
       Settings wanted = plan.request().settings().get();
@@ -252,7 +252,7 @@ public final class MirrorPairing {
   /// would be deleted with the link, or mistaken for its state.
   private Optional<LinkDirectory> previous() throws IOException {
     if (!LinkDirectory.exists(directory)) {
-      if (!PrivateFiles.list(directory).stream().allMatch(LinkDirectory::isLeftByPairing)) {
+      if (!StateFiles.list(directory).stream().allMatch(LinkDirectory::isLeftByPairing)) {
         throw new IOException(directory + " is not empty; remove it or choose another --name");
       }
       return Optional.empty();
@@ -329,7 +329,7 @@ public final class MirrorPairing {
   private PairingIdentity joinLocal() throws IOException {
     revokeUnusedLocal();
     MirrorToken token = MirrorToken.parse(mirrors.createToken(namespace, LOCAL_TOKEN_TTL));
-    PrivateFiles.write(pending.resolve("local"), token.account().principal());
+    StateFiles.write(pending.resolve("local"), token.account().principal());
     return PairingIdentity.join(token, JoinKey.create());
   }
 
@@ -348,7 +348,7 @@ public final class MirrorPairing {
   private JoinKey remoteKey() throws IOException {
     Path file = pending.resolve("key.pem");
     if (!Files.exists(file)) {
-      PrivateFiles.write(file, JoinKey.create().pem());
+      StateFiles.write(file, JoinKey.create().pem());
     }
     return JoinKey.parse(Files.readString(file));
   }

@@ -120,9 +120,9 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
   LinkDirectory.Side store(Path linkDirectory) throws IOException {
     Path directory = linkDirectory.resolve(account.name());
     IdentityFiles files = IdentityFiles.in(directory);
-    PrivateFiles.write(files.key(), joined.privateKey());
-    PrivateFiles.write(files.certificate(), joined.certificateChain());
-    PrivateFiles.write(files.ca(), joined.ca());
+    StateFiles.write(files.key(), joined.privateKey());
+    StateFiles.write(files.certificate(), joined.certificateChain());
+    StateFiles.write(files.ca(), joined.ca());
     return new LinkDirectory.Side(
         joined.cluster(), account, directory, joined.metadataServers(), site);
   }

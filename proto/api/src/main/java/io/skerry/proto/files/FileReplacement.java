@@ -11,8 +11,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -47,16 +47,20 @@ public final class FileReplacement implements Closeable {
   public static FileReplacement begin(Path file, FileProtection protection) throws IOException {
     String suffix = Long.toHexString(ThreadLocalRandom.current().nextLong());
     Path temporary = file.resolveSibling("." + file.getFileName() + "." + suffix + ".tmp");
+    FileChannel channel =
+        protection == FileProtection.READABLE
+            ? createReadable(temporary)
+            : PrivateFiles.create(temporary);
+    return new FileReplacement(file, temporary, protection, channel);
+  }
+
+  private static FileChannel createReadable(Path file) throws IOException {
     // CREATE_NEW fails on any existing entry, so a planted link is never followed.
     var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    var mode =
-        PosixFilePermissions.fromString(
-            protection == FileProtection.READABLE ? "rw-r--r--" : "rw-------");
-    FileChannel channel =
-        DurableFiles.isPosix(file)
-            ? FileChannel.open(temporary, options, PosixFilePermissions.asFileAttribute(mode))
-            : FileChannel.open(temporary, options);
-    return new FileReplacement(file, temporary, protection, channel);
+    var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--"));
+    return DurableFiles.isPosix(file)
+        ? FileChannel.open(file, options, mode)
+        : FileChannel.open(file, options);
   }
 
   /// Returns the channel for writing the content. The caller must not close it.
@@ -86,14 +90,16 @@ public final class FileReplacement implements Closeable {
   void commitWithoutSync() throws IOException {
     copyAttributes();
     channel.close();
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.renameWithoutSync(temporary, file);
   }
 
   /// Follows no link: the directory's owner could plant one to make root give away any file.
   private void copyAttributes() throws IOException {
-    if (protection == FileProtection.PRIVATE
-        || protection == FileProtection.READABLE
-        || !DurableFiles.isPosix(file)) {
+    if (protection == FileProtection.PRIVATE || protection == FileProtection.READABLE) {
+      return;
+    }
+    if (!DurableFiles.isPosix(file)) {
+      copyAcl();
       return;
     }
     PosixFileAttributes old;
@@ -121,6 +127,15 @@ public final class FileReplacement implements Closeable {
       }
     } catch (FileSystemException e) {
       throw new IOException(file + ": cannot preserve its owner and group", e);
+    }
+  }
+
+  private void copyAcl() throws IOException {
+    if (protection == FileProtection.UNCHANGED
+        && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+        && PrivateFiles.storesAcl(file)) {
+      Files.getFileAttributeView(temporary, AclFileAttributeView.class)
+          .setAcl(Files.getFileAttributeView(file, AclFileAttributeView.class).getAcl());
     }
   }
 

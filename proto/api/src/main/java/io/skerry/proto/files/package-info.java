@@ -1,4 +1,4 @@
-/// Atomic and durable changes to local files, for all modules. Start with {@link
+/// Atomic, durable and private changes to local files, for all modules. Start with {@link
 /// io.skerry.proto.files.DurableFiles}.
 @NullMarked
 package io.skerry.proto.files;

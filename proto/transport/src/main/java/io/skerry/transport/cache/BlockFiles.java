@@ -1,5 +1,6 @@
 package io.skerry.transport.cache;
 
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.transport.marshal.BlockRun;
@@ -12,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,11 +52,7 @@ public final class BlockFiles {
   /// @throws IllegalArgumentException if the directory cannot be used
   public static BlockFiles open(Path directory, long maxBytes) {
     try {
-      if (!Files.isDirectory(directory)) {
-        Files.createDirectories(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      }
+      PrivateFiles.createDirectories(directory);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "content cache " + directory + " cannot be created: " + e, e);

@@ -2,19 +2,17 @@ package io.skerry.cli.support;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.json.Json;
+import io.skerry.proto.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -56,11 +54,7 @@ final class Bundle implements AutoCloseable {
     Map<String, String> entries = awaitEntries(timeout);
     Manifest manifest = new Manifest(Instant.now(), List.copyOf(entries.keySet()), missing);
     entries.put("manifest.json", Json.text(manifest) + '\n');
-    var channel =
-        Files.newByteChannel(
-            file,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    var channel = PrivateFiles.create(file);
     try (channel;
         var zip =
             new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {

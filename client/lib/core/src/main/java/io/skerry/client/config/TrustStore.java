@@ -2,11 +2,11 @@ package io.skerry.client.config;
 
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,11 +43,9 @@ public record TrustStore(Path directory) {
     return records;
   }
 
-  /// Replaces a record atomically and durably. Only the user can read it. Requires POSIX.
+  /// Replaces a record atomically and durably. Only the user can read it.
   public void write(String name, String text) throws IOException {
-    Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    PrivateFiles.createDirectories(directory);
     DurableFiles.replace(directory.resolve(name), text, FileProtection.PRIVATE);
   }
 

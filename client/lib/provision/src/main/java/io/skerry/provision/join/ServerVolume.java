@@ -5,6 +5,7 @@ import io.skerry.daemon.config.ConfigKey;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
@@ -12,7 +13,6 @@ import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +72,7 @@ record ServerVolume(Path dir, Role role) {
     deleteTree(dir.resolve("enrolling"));
     for (Path path : tree(dir.resolve("conf"))) {
       if (Files.isRegularFile(path)) {
-        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+        PrivateFiles.restrict(path);
       }
     }
   }

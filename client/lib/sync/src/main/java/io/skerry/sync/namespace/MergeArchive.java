@@ -3,13 +3,13 @@ package io.skerry.sync.namespace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -26,8 +26,7 @@ record MergeArchive(Path directory, SyncListener listener) implements ClusterEnd
     Path day = directory.resolve(LocalDate.now(ZoneOffset.UTC).toString());
     String hash =
         Digest.of((path + Digest.of(content)).getBytes(UTF_8)).toString().substring(0, HASH_DIGITS);
-    Files.createDirectories(
-        day, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    PrivateFiles.createDirectories(day);
     Path file = Files.write(day.resolve(hash), content);
     Path name = Files.writeString(day.resolve(hash + ".path"), path + "\n");
     for (Path written : List.of(file, name, day, directory, directory.resolve(".."))) {

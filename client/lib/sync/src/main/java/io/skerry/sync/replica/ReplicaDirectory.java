@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -104,9 +104,7 @@ final class ReplicaDirectory implements Closeable {
     if (names.contains(STATE) || (names.contains(STORE) && !names.contains(INITIAL_KEY))) {
       throw new ReplicaDamagedException(path.resolve(KEY) + " is missing");
     }
-    if (isPosix()) {
-      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-    }
+    PrivateFiles.restrict(path);
     for (String suffix : List.of("", "-wal", "-shm", "-journal")) {
       Files.deleteIfExists(path.resolve(STORE + suffix)); // left by an interrupted creation
     }
@@ -172,10 +170,6 @@ final class ReplicaDirectory implements Closeable {
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).toList();
     }
-  }
-
-  private boolean isPosix() {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   @Override

@@ -1,12 +1,12 @@
 package io.skerry.syncdaemon.jobs;
 
 import io.skerry.client.spi.ControlCharacters;
+import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -35,7 +35,7 @@ public final class JobLog {
 
   void append(String level, String message) throws IOException {
     if (size() >= FILE_BYTES) {
-      Files.move(current, previous, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.renameWithoutSync(current, previous);
     }
     String line =
         Instant.now().truncatedTo(ChronoUnit.SECONDS)

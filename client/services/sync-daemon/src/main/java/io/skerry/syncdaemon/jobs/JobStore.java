@@ -4,6 +4,7 @@ import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,10 +46,8 @@ record JobStore(Path root) {
   }
 
   void createDirectories() throws IOException {
-    var ownerOnly =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-    Files.createDirectories(definitions(), ownerOnly);
-    Files.createDirectories(root.resolve("run"), ownerOnly);
+    PrivateFiles.createDirectories(definitions());
+    PrivateFiles.createDirectories(root.resolve("run"));
   }
 
   private Closeable lock(Path file, Duration timeout, String busyMessage) throws IOException {

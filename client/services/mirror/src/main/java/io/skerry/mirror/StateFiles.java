@@ -2,27 +2,25 @@ package io.skerry.mirror;
 
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Durable changes to files that only their owner may read.
-final class PrivateFiles {
-  private PrivateFiles() {}
+final class StateFiles {
+  private StateFiles() {}
 
   /// Creates a directory and its missing ancestors with mode 0700.
   static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectories(parent(directory));
-      Files.createDirectories(
-          directory,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      PrivateFiles.createDirectories(directory);
       DurableFiles.sync(parent(directory));
     }
   }
