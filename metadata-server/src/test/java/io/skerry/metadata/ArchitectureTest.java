@@ -20,7 +20,6 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -113,7 +112,7 @@ class ArchitectureTest {
                         "org.jspecify.annotations",
                         "io.skerry.proto.settings",
                         "io.skerry.proto.types")
-                    .and(not(belongToAnyOf(ErrorTrailer.class, Macs.class)))
+                    .and(not(belongToAnyOf(Macs.class)))
                     .or(resideInAnyPackage(CORE))
                     .or(belongToAnyOf(Normalizer.class, Normalizer.Form.class))
                     .or(belongToAnyOf(URLEncoder.class, URLDecoder.class))

@@ -4,7 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.runtime.Ticks;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.raft.RefusedException;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.state.WriteConflictException;
 import io.skerry.proto.rpc.MutationReply;
-import io.skerry.transport.security.ClientId;
+import io.skerry.transport.auth.ClientId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

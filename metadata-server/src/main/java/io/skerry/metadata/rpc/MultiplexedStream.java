@@ -10,7 +10,7 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.limit.CallAccount;
 import java.util.Optional;
 import java.util.Queue;

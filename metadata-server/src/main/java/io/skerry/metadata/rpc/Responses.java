@@ -8,7 +8,7 @@ import io.skerry.metadata.security.KeyServiceException;
 import io.skerry.metadata.security.KeyUnavailableException;
 import io.skerry.metadata.store.StoreFailedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 
 /// Thrown by a handler to fail its call with an error code.
 public final class RpcException extends RuntimeException {

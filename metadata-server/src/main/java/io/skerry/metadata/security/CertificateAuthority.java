@@ -1,10 +1,10 @@
 package io.skerry.metadata.security;
 
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.transport.auth.Revocations;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.PresentedCredential;
-import io.skerry.transport.security.Revocations;
 import io.skerry.transport.security.ServerNames;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;

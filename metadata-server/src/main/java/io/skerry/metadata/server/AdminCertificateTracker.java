@@ -6,7 +6,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.PeerCertificate;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /// Exports when the last administrator's certificate expires. The cluster does not store user

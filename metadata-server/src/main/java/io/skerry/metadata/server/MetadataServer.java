@@ -115,11 +115,11 @@ import io.skerry.proto.rpc.PeerServiceGrpc;
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreRegistry;
 import io.skerry.store.StoreSetup;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TrustInterceptor;
 import io.skerry.transport.limit.ServerConnections;
-import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.TrustInterceptor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -300,7 +300,8 @@ public final class MetadataServer implements AutoCloseable {
     revocations.sweep(rows);
     connections.sweep(
         certificate ->
-            !tls.trusts(certificate) || RevocationInterceptor.isRevoked(rows, peers, certificate));
+            !certificate.isTrustedBy(tls)
+                || RevocationInterceptor.isRevoked(rows, peers, certificate));
   }
 
   /// Opens the main port for Raft. The other services become available through the result.

@@ -19,10 +19,11 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.transport.auth.MalformedRequests;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
-import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.net.BindException;
@@ -178,7 +179,7 @@ final class Ports implements AutoCloseable {
 
   private static SslContext context(MutualTls tls) throws StartRefusedException {
     try {
-      return tls.serverContext();
+      return TlsContexts.server(tls);
     } catch (SSLException e) {
       throw new StartRefusedException(
           RefusalCode.CREDENTIALS_UNUSABLE,
@@ -190,7 +191,7 @@ final class Ports implements AutoCloseable {
 
   private static SslContext joinContext(MutualTls tls) throws StartRefusedException {
     try {
-      return tls.joinContext();
+      return TlsContexts.join(tls);
     } catch (SSLException e) {
       throw new StartRefusedException(
           RefusalCode.CREDENTIALS_UNUSABLE,

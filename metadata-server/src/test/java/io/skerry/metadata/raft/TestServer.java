@@ -4,7 +4,8 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyServerBuilder;
 import io.skerry.metadata.raft.transport.RaftTransport;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +44,7 @@ final class TestServer {
     Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber))
-            .sslContext(tls.serverContext())
+            .sslContext(TlsContexts.server(tls))
             .maxInboundMessageSize(RaftTransport.MAX_MESSAGE_BYTES)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .addService(

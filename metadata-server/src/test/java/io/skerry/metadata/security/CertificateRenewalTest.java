@@ -13,6 +13,7 @@ import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -101,8 +102,8 @@ final class CertificateRenewalTest {
   @Test
   void renewedCertificateIsPresentedAndPersisted() throws Exception {
     X509Certificate first = tls.chain().get(0);
-    SslContext serverContext = tls.serverContext(); // created before the renewal
-    SslContext clientContext = tls.clientContext();
+    SslContext serverContext = TlsContexts.server(tls); // created before the renewal
+    SslContext clientContext = TlsContexts.client(tls);
     assertEquals(List.of(first, first), handshake(serverContext, clientContext));
     X509Certificate renewed = renew(first);
     assertTrue(install(pem(renewed)));
@@ -168,8 +169,8 @@ final class CertificateRenewalTest {
         Pem.encode("PRIVATE KEY", tls.key().getEncoded()).getBytes(StandardCharsets.US_ASCII));
     Path oldKey =
         Files.copy(files().key(), directory.resolve("old"), StandardCopyOption.COPY_ATTRIBUTES);
-    SslContext outdated = new MutualTls(tls.key(), tls.chain(), tls.trust()).serverContext();
-    SslContext client = tls.clientContext();
+    SslContext outdated = TlsContexts.server(new MutualTls(tls.key(), tls.chain(), tls.trust()));
+    SslContext client = TlsContexts.client(tls);
     CertificateAuthority next = ca.successor("c1", now);
     String both = next.trust().pem();
     assertFalse(renewal.install("", both));

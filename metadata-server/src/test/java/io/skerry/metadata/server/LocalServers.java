@@ -18,8 +18,9 @@ import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -166,7 +167,7 @@ final class LocalServers implements AutoCloseable {
 
   /// Runs the call on the leader of the metadata group that handles it.
   <R> R onLeader(MutualTls tls, Function<Channel, R> call) throws IOException {
-    SslContext context = tls.clientContext();
+    SslContext context = TlsContexts.client(tls);
     return onLeader(specs().stream().map(InitSpec.Server::port).toList(), context, call);
   }
 

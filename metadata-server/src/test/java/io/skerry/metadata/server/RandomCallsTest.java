@@ -59,11 +59,12 @@ import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -187,15 +188,17 @@ final class RandomCallsTest {
         }
       }
       methods.remove(KeyServiceGrpc.getRotateCaMethod()); // would lock out the fuzzer
-      admins = channels(servers.admin().clientContext(), InitSpec.Server::port);
+      admins = channels(TlsContexts.client(servers.admin()), InitSpec.Server::port);
       rootSession = open("");
       worker = servers.join(token(Role.WORKER, "w1"));
       var _ = register(worker, heartbeat(Role.WORKER, "w1"));
       channelsByService.put(
-          TaskServiceGrpc.SERVICE_NAME, channels(worker.clientContext(), InitSpec.Server::port));
+          TaskServiceGrpc.SERVICE_NAME,
+          channels(TlsContexts.client(worker), InitSpec.Server::port));
       channelsByService.put(
           GatewayServiceGrpc.SERVICE_NAME,
-          channels(servers.join(token(Role.GATEWAY, "s3")).clientContext(), InitSpec.Server::port));
+          channels(
+              TlsContexts.client(servers.join(token(Role.GATEWAY, "s3"))), InitSpec.Server::port));
       messages.preferValuesOf(RegisterGatewayRequest.newBuilder().setEndpoint("http://a").build());
       setUpStorageNode();
       setUpUnauthenticatedClient();
@@ -231,7 +234,7 @@ final class RandomCallsTest {
       MutualTls node = servers.join(token(Role.STORAGE, "s1"));
       channelsByService.put(
           StorageMembershipServiceGrpc.SERVICE_NAME,
-          channels(node.clientContext(), InitSpec.Server::port));
+          channels(TlsContexts.client(node), InitSpec.Server::port));
       HeartbeatRequest.Builder heartbeat = heartbeat(Role.STORAGE, "s1");
       HeartbeatReply registration = register(node, heartbeat);
       messages.preferValuesOf(heartbeat.setIncarnation(registration.getIncarnation()).build());

@@ -33,8 +33,9 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ final class RandomStreamsTest {
         channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(create));
     session = open(servers, OPEN);
     messages.addToPool(session);
-    SslContext tls = servers.admin().clientContext();
+    SslContext tls = TlsContexts.client(servers.admin());
     for (InitSpec.Server server : servers.specs()) {
       channels.addLast(servers.channel(server.port(), tls));
     }

@@ -39,12 +39,13 @@ import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.proto.wire.WireEnum;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -257,7 +258,7 @@ final class ThreeServersTest {
   void userIsRefusedOnRaftService() throws Exception {
     createUser("dave");
     MutualTls dave = servers.join(token(Role.USER, "dave"));
-    Channel channel = servers.channel(servers.specs().get(0).port(), dave.clientContext());
+    Channel channel = servers.channel(servers.specs().get(0).port(), TlsContexts.client(dave));
     MethodDescriptor<WhoAmIRequest, WhoAmIRequest> anyMethod =
         MethodDescriptor.<WhoAmIRequest, WhoAmIRequest>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)

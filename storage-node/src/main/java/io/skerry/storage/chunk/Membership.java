@@ -1,11 +1,11 @@
 package io.skerry.storage.chunk;
 
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Revocations;
+import io.skerry.proto.wire.Capability;
+import io.skerry.transport.auth.Revocations;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

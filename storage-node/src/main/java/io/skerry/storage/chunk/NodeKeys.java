@@ -1,8 +1,8 @@
 package io.skerry.storage.chunk;
 
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.Macs;
+import io.skerry.proto.wire.Capability;
 
 /// One version of the MAC keys that this node shares with the metadata service: one verifies
 /// capabilities and the other signs receipts. [#toString] omits the key material.

@@ -1,6 +1,6 @@
 package io.skerry.storage.chunk;
 
-import io.skerry.proto.types.Capability;
+import io.skerry.proto.wire.Capability;
 
 /// A capability and its MAC as presented by a caller, before verification.
 public final class PresentedCapability {

@@ -7,7 +7,7 @@ import io.skerry.proto.rpc.FetchTask;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;

@@ -14,9 +14,9 @@ import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RenewReceiptRequest;
 import io.skerry.proto.rpc.WriteFrame;
+import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
-import io.skerry.transport.security.PeerIdentity;
 
 /// Binds the chunk service with marshallers that avoid copying block data.
 public final class ChunkServiceEndpoint implements BindableService {
@@ -47,7 +47,7 @@ public final class ChunkServiceEndpoint implements BindableService {
     WriteCall call =
         new WriteCall(
             context,
-            PeerIdentity.CALLER.get(),
+            AuthorizationInterceptor.CALLER.get(),
             WriteResponder.of((ServerCallStreamObserver<Receipt>) responses));
     call.begin();
     return call;
@@ -57,7 +57,7 @@ public final class ChunkServiceEndpoint implements BindableService {
     RelayCall call =
         new RelayCall(
             context,
-            PeerIdentity.CALLER.get(),
+            AuthorizationInterceptor.CALLER.get(),
             forwarding,
             (ServerCallStreamObserver<RelayReply>) responses);
     call.begin();
@@ -67,20 +67,22 @@ public final class ChunkServiceEndpoint implements BindableService {
   private StreamObserver<BulkMessage<PutRequest>> put(StreamObserver<PutReply> responses) {
     PutCall call =
         new PutCall(
-            context, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<PutReply>) responses);
+            context,
+            AuthorizationInterceptor.CALLER.get(),
+            (ServerCallStreamObserver<PutReply>) responses);
     call.begin();
     return call;
   }
 
   private void renewReceipt(RenewReceiptRequest request, StreamObserver<Receipt> responses) {
-    new RenewReceiptCall(context, request, responses).begin(PeerIdentity.CALLER.get());
+    new RenewReceiptCall(context, request, responses).begin(AuthorizationInterceptor.CALLER.get());
   }
 
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {
     new ReadCall(
             context,
             proxy,
-            PeerIdentity.CALLER.get(),
+            AuthorizationInterceptor.CALLER.get(),
             (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames)
         .begin(request);
   }

@@ -6,9 +6,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.skerry.transport.auth.MalformedRequests;
 import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.marshal.BulkMessage;
-import io.skerry.transport.security.MalformedRequests;
 
 /// Charges decoded requests to their user. A call retains its request until the client has read the
 /// response.

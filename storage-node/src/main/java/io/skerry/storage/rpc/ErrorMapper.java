@@ -2,7 +2,7 @@ package io.skerry.storage.rpc;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.traffic.TrafficCounters;
 import java.util.Optional;

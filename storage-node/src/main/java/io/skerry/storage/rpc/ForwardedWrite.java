@@ -9,7 +9,7 @@ import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.transport.marshal.BulkMessage;
 import java.util.ArrayDeque;

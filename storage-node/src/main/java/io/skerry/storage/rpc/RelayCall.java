@@ -9,7 +9,7 @@ import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;

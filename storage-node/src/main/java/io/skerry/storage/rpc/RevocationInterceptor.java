@@ -5,10 +5,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.MembershipView;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 
 /// Rejects certificates that were revoked as of the last heartbeat, because capabilities issued

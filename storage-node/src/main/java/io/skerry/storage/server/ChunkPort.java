@@ -15,14 +15,15 @@ import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.CongestionInterceptor;
 import io.skerry.storage.rpc.DecodedRequestInterceptor;
 import io.skerry.storage.rpc.RevocationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.MalformedRequests;
+import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.auth.TrustInterceptor;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
-import io.skerry.transport.security.AuthorizationInterceptor;
-import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.TrustInterceptor;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class ChunkPort implements AutoCloseable {
     try {
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(listen.socketAddress())
-              .sslContext(Sockets.tls(tls.serverContext()))
+              .sslContext(Sockets.tls(TlsContexts.server(tls)))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
               .channelFactory(

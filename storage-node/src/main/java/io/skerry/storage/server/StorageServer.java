@@ -218,7 +218,7 @@ public final class StorageServer implements Daemon.Server {
     Runnable sweep =
         () ->
             connections.sweep(
-                it -> !tls.trusts(it) || RevocationInterceptor.isRevoked(membership, it));
+                it -> !it.isTrustedBy(tls) || RevocationInterceptor.isRevoked(membership, it));
     Ticks.schedule(timer, Duration.ofSeconds(1), sweep);
     return connections;
   }

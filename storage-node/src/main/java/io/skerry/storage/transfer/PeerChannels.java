@@ -9,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.net.Congestion;
 import io.skerry.transport.net.Sockets;
@@ -41,7 +42,7 @@ public final class PeerChannels implements AutoCloseable {
   /// @param name the name of the event loop threads
   public PeerChannels(MutualTls tls, String name, int eventLoops) throws SSLException {
     this.tls = tls;
-    this.context = Sockets.tls(tls.clientContext());
+    this.context = Sockets.tls(TlsContexts.client(tls));
     this.loop =
         new MultiThreadIoEventLoopGroup(
             eventLoops,
@@ -94,8 +95,8 @@ public final class PeerChannels implements AutoCloseable {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     boolean heartbeats = peer.serverName.equals(ServerNames.ofRole(Role.METADATA));
     return new Link(
-        tls.reconnectOnChange(
-            (heartbeats ? HeartbeatChannels.withKeepAlive(channel) : channel).build()),
+        TlsContexts.reconnectOnChange(
+            tls, (heartbeats ? HeartbeatChannels.withKeepAlive(channel) : channel).build()),
         congestion);
   }
 

@@ -3,7 +3,7 @@ package io.skerry.storage.transfer;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedRun;

@@ -2,8 +2,8 @@ package io.skerry.storage.transfer;
 
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.StripeRow;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;

@@ -3,12 +3,12 @@ package io.skerry.storage.chunk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Macs;
-import io.skerry.transport.security.Revocations;
+import io.skerry.proto.wire.Capability;
+import io.skerry.transport.auth.Revocations;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

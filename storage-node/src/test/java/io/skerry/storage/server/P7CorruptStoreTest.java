@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.Capability;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.PresentedCapability;

@@ -19,7 +19,7 @@ import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.testing.TestChunk;

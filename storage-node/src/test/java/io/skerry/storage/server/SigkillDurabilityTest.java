@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.Capability;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.NodeProcess;

@@ -18,15 +18,16 @@ import io.skerry.proto.rpc.MacKey;
 import io.skerry.proto.rpc.Revocation;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.StoreDefinition;
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.Capability;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.store.StoreDescriptor;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TlsContexts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +70,7 @@ public final class FakeMembershipService
   public FakeMembershipService(TestCa ca) throws Exception {
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .sslContext(ca.issue(Role.METADATA, "m1").serverContext())
+            .sslContext(TlsContexts.server(ca.issue(Role.METADATA, "m1")))
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
             .channelType(NioServerSocketChannel.class)

@@ -25,11 +25,12 @@ import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ public final class TestChunkClient implements AutoCloseable {
   public TestChunkClient(TestNodeDirectory node, MutualTls identity) throws SSLException {
     this.channel =
         NettyChannelBuilder.forAddress("127.0.0.1", node.port())
-            .sslContext(identity.clientContext())
+            .sslContext(TlsContexts.client(identity))
             .overrideAuthority(ServerNames.ofNode(Role.STORAGE, node.name()))
             .build();
   }

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.Capability;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ReplicationTask;

@@ -14,13 +14,13 @@ import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.BlockLayout;
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.StripeRow;
+import io.skerry.proto.wire.Capability;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkOrigin;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -32,6 +32,7 @@ import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.testing.TestPacks;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.store.StoreRegistry;
+import io.skerry.transport.auth.TlsContexts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ final class ShardRebuilderTest {
     TestCa ca = new TestCa("c1");
     source =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .sslContext(ca.issue(Role.STORAGE, "s2").serverContext())
+            .sslContext(TlsContexts.server(ca.issue(Role.STORAGE, "s2")))
             .addService(new FakeShardService())
             .build()
             .start();

@@ -22,10 +22,11 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.ServerNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ class P8ExactlyOnceTest {
   private static ManagedChannel channel(String address) {
     try {
       return NettyChannelBuilder.forTarget(address)
-          .sslContext(cluster.config("alice", "a").tls().clientContext())
+          .sslContext(TlsContexts.client(cluster.config("alice", "a").tls()))
           .overrideAuthority(ServerNames.ofRole(Role.METADATA))
           .build();
     } catch (javax.net.ssl.SSLException e) {

@@ -3,6 +3,7 @@ package io.skerry.testkit.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class ErrorReferenceTest {
                   code,
                   code.number(),
                   code.posix(),
-                  code.status(),
+                  ErrorTrailer.status(code),
                   code.retryable() ? "yes" : "no",
                   meaning));
     }

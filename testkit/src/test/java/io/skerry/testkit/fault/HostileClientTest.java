@@ -26,6 +26,7 @@ import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.RawBlockRead;
 import io.skerry.testkit.support.RawHttp2Connection;
 import io.skerry.testkit.support.StatusPages;
+import io.skerry.transport.auth.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ final class HostileClientTest {
     /// Opens streams as bob, and works as alice while they are open.
     void attack(String name, int streamsPerConnection, UnaryOperator<RawHttp2Connection> stream)
         throws IOException {
-      SslContext tls = cluster.config("bob", "a").tls().clientContext();
+      SslContext tls = TlsContexts.client(cluster.config("bob", "a").tls());
       List<RawHttp2Connection> connections = new ArrayList<>();
       try {
         while (connections.size() < CONNECTIONS) {

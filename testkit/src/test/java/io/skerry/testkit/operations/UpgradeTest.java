@@ -20,7 +20,7 @@ import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

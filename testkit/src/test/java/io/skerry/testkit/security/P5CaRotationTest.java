@@ -38,6 +38,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.HealthQueries;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
@@ -340,7 +341,7 @@ class P5CaRotationTest {
   private ManagedChannel channel(MutualTls tls, Role role, String server) throws IOException {
     return ChannelResolver.builderFor(
             cluster.server(server).node().address(), ServerNames.ofRole(role))
-        .sslContext(tls.clientContext())
+        .sslContext(TlsContexts.client(tls))
         .build();
   }
 

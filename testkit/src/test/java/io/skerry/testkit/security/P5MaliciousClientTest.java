@@ -34,13 +34,14 @@ import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -88,7 +89,7 @@ class P5MaliciousClientTest {
   private ManagedChannel channel(MutualTls tls, String server) throws IOException {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(server)
-            .sslContext(tls.clientContext())
+            .sslContext(TlsContexts.client(tls))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .directExecutor()
             .build();

@@ -34,15 +34,16 @@ import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -232,7 +233,7 @@ class P5MirrorIdentityTest {
     Set<String> denied = new TreeSet<>();
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(cluster.metadataServers().getFirst())
-            .sslContext(config.tls().clientContext())
+            .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();
     try {

@@ -23,12 +23,13 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.transport.security.AuthorizationInterceptor;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.Impersonation;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.ServerNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ class P5MultiplexedCallTest {
     ClientConfig config = cluster.config(user, "a");
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(server)
-            .sslContext(config.tls().clientContext())
+            .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();
     channels.add(channel);

@@ -21,6 +21,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -159,7 +160,7 @@ class P5OperatorRoleTest {
       throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(address)
-            .sslContext(config.tls().clientContext())
+            .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(server))
             .build();
     try {

@@ -33,13 +33,14 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.ServerNames;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +76,7 @@ class P5PermissionTest {
     ClientConfig alice = cluster.config("alice", "a");
     String join = cluster.joinAddress("m1");
     ManagedChannel channel =
-        channel(join, alice.tls().clientContext(), ServerNames.ofRole(Role.METADATA));
+        channel(join, TlsContexts.client(alice.tls()), ServerNames.ofRole(Role.METADATA));
     try {
       StatusRuntimeException refused =
           assertThrows(StatusRuntimeException.class, () -> describe(channel));
@@ -91,7 +92,7 @@ class P5PermissionTest {
     ManagedChannel channel =
         channel(
             cluster.metadataServers().get(0),
-            alice.tls().clientContext(),
+            TlsContexts.client(alice.tls()),
             ServerNames.ofRole(Role.METADATA));
     try {
       assertEquals(ErrorCode.ROLE_REFUSED, rpcError(() -> callRaft(channel)));
@@ -116,7 +117,7 @@ class P5PermissionTest {
     ManagedChannel channel =
         channel(
             node.address(),
-            alice.tls().clientContext(),
+            TlsContexts.client(alice.tls()),
             ServerNames.ofNode(Role.STORAGE, node.name()));
     ReadRequest forged =
         ReadRequest.newBuilder()

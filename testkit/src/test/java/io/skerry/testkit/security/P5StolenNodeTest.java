@@ -23,18 +23,19 @@ import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
-import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.Capability;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -249,7 +250,7 @@ class P5StolenNodeTest {
 
   private static ManagedChannel toMetadata(MutualTls tls) throws Exception {
     return NettyChannelBuilder.forTarget(cluster.metadataServers().get(0))
-        .sslContext(tls.clientContext())
+        .sslContext(TlsContexts.client(tls))
         .overrideAuthority(ServerNames.ofRole(Role.METADATA))
         .build();
   }
@@ -257,7 +258,7 @@ class P5StolenNodeTest {
   private static ManagedChannel toNode(MutualTls tls, ClusterDescription.Node node)
       throws Exception {
     return NettyChannelBuilder.forTarget(node.address())
-        .sslContext(tls.clientContext())
+        .sslContext(TlsContexts.client(tls))
         .overrideAuthority(ServerNames.ofNode(Role.STORAGE, node.name()))
         .build();
   }

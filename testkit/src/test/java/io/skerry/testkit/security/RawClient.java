@@ -12,8 +12,9 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class RawClient implements AutoCloseable {
     for (String server : servers) {
       channels.add(
           NettyChannelBuilder.forTarget(server)
-              .sslContext(tls.clientContext())
+              .sslContext(TlsContexts.client(tls))
               .overrideAuthority(ServerNames.ofRole(Role.METADATA))
               .build());
     }

@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,7 +118,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
   public static ManagedChannel channel(ClientConfig config, String address, String name)
       throws IOException {
     return NettyChannelBuilder.forTarget(address)
-        .sslContext(config.tls().clientContext())
+        .sslContext(TlsContexts.client(config.tls()))
         .overrideAuthority(name)
         .build();
   }

@@ -1,6 +1,6 @@
 package io.skerry.client;
 
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.List;
 
 /// The credentials of a local process to impersonate; see [FileSystem#impersonate].

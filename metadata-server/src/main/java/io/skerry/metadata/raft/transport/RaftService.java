@@ -26,7 +26,7 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.VoteRequest;
 import io.skerry.proto.stored.ReplicaStatus;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.auth.AuthorizationInterceptor;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

@@ -15,6 +15,7 @@ import io.skerry.daemon.runtime.Ticks;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.proto.stored.ReplicaStatus;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
@@ -88,7 +89,7 @@ public final class RaftTransport implements AutoCloseable {
     this.selfAddress = selfAddress;
     this.credentials = tls;
     try {
-      this.tls = tls.clientContext();
+      this.tls = TlsContexts.client(tls);
     } catch (SSLException e) {
       throw new UncheckedIOException(
           "cannot create a TLS context from this server's certificate", e);
@@ -249,7 +250,7 @@ public final class RaftTransport implements AutoCloseable {
             .intercept(FormatHeader.sender())
             .build();
     watch(endpoint, channel, ConnectivityState.IDLE);
-    return credentials.reconnectOnChange(channel);
+    return TlsContexts.reconnectOnChange(credentials, channel);
   }
 
   private void watch(Endpoint endpoint, ManagedChannel channel, ConnectivityState known) {

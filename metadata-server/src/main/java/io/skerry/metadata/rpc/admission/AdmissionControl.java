@@ -15,12 +15,11 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.limit.FairShareLimit;
 import io.skerry.transport.limit.LimitListener;
-import io.skerry.transport.security.AuthorizationInterceptor;
-import io.skerry.transport.security.PeerIdentity;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -96,7 +95,9 @@ public final class AdmissionControl implements ServerInterceptor {
       release = () -> pool.users().add(holder.get(), -1);
     } else {
       Semaphore permits =
-          PeerIdentity.CALLER.get().role().isServer() ? pool.servers() : pool.administrators();
+          AuthorizationInterceptor.CALLER.get().role().isServer()
+              ? pool.servers()
+              : pool.administrators();
       if (!permits.tryAcquire()) {
         return ErrorTrailer.refuse(
             call, ErrorCode.BUSY, "this metadata server has too many requests in progress");
@@ -114,7 +115,7 @@ public final class AdmissionControl implements ServerInterceptor {
 
   /// Returns what the call is charged to; empty for servers and administrators.
   private static Optional<FairShareLimit.Holder> holder(ServerCall<?, ?> call) {
-    if (PeerIdentity.CALLER.get() != null) {
+    if (AuthorizationInterceptor.CALLER.get() != null) {
       return CallAccount.current().holder();
     }
     @Nullable SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);

@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.rpc.FeedServiceGrpc;
-import io.skerry.transport.security.ClientId;
+import io.skerry.transport.auth.ClientId;
 
 /// Sets [ClientId#CURRENT] for file operations, which makes their reads recall other clients' write
 /// delegations. A multiplexed call already has the ID of its stream.

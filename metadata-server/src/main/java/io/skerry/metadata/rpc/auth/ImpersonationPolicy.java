@@ -7,7 +7,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.AccountIdMap;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -11,9 +11,9 @@ import io.skerry.metadata.raft.transport.FormatHeader;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.proto.rpc.PeerServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
@@ -49,7 +49,7 @@ public final class PeerInterceptor implements ServerInterceptor {
   }
 
   private static Optional<String> removalReason(Peers currentPeers) {
-    return Optional.ofNullable(PeerIdentity.CALLER.get())
+    return Optional.ofNullable(AuthorizationInterceptor.CALLER.get())
         .map(PeerIdentity::name)
         .filter(currentPeers::isRemoved)
         .map(name -> "metadata server " + name + " was removed from the cluster");

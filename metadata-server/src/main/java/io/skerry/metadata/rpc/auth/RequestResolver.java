@@ -27,9 +27,9 @@ import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
-import io.skerry.transport.security.AuthorizationInterceptor;
-import io.skerry.transport.security.Impersonation;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.Impersonation;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
@@ -110,7 +110,7 @@ public final class RequestResolver {
 
   /// Returns the identity in the current call's certificate.
   public static PeerIdentity identity() {
-    return Optional.ofNullable(PeerIdentity.CALLER.get())
+    return Optional.ofNullable(AuthorizationInterceptor.CALLER.get())
         .orElseThrow(() -> new RpcException(ErrorCode.UNAUTHENTICATED, "no certificate"));
   }
 

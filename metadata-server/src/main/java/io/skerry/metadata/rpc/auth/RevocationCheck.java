@@ -6,9 +6,9 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.PeerCertificate;
+import io.skerry.transport.auth.Revocations;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.Revocations;
 import java.util.Optional;
 
 /// Checks certificates against the revocations in the root group. Revocation is permanent, so a

@@ -8,8 +8,8 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
-import io.skerry.transport.security.PeerCertificate;
-import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.security.PresentedCredential;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ final class TokenScopeCheck {
   }
 
   static Optional<String> mirrorNamespace() {
-    return Optional.ofNullable(PeerIdentity.CALLER.get())
+    return Optional.ofNullable(AuthorizationInterceptor.CALLER.get())
         .filter(identity -> identity.role() == Role.MIRROR)
         .map(identity -> MirrorAccount.parse(identity.name()).orElseThrow().namespace());
   }

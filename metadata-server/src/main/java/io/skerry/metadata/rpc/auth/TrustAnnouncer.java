@@ -8,8 +8,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.skerry.metadata.rpc.MultiplexedCall;
 import io.skerry.proto.rpc.CallReplyBatch;
+import io.skerry.transport.auth.TrustInterceptor;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.TrustInterceptor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Adds this server's trust ID and the digest of its mirror locations to responses, so that clients

@@ -10,7 +10,7 @@ import io.skerry.proto.rpc.OpenFilesReply;
 import io.skerry.proto.rpc.OpenFilesRequest;
 import io.skerry.proto.rpc.OpenResult;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;

@@ -25,7 +25,7 @@ import io.skerry.proto.rpc.ReserveInodesRequest;
 import io.skerry.proto.rpc.WriteDelegationRef;
 import io.skerry.proto.rpc.WriteDelegationRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.ClientId;
+import io.skerry.transport.auth.ClientId;
 import java.time.Duration;
 
 /// Implements the calls that grant, renew and return write delegations (ADR 0044).

@@ -17,7 +17,8 @@ import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SyncJobServiceGrpc;
 import io.skerry.proto.wire.WireEnum;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
@@ -75,7 +76,10 @@ public final class ActivityTracker implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     PeerCertificate certificate = PeerCertificate.CURRENT.get();
-    observe(call.getMethodDescriptor(), PeerIdentity.CALLER.get(), certificate.credential());
+    observe(
+        call.getMethodDescriptor(),
+        AuthorizationInterceptor.CALLER.get(),
+        certificate.credential());
     return next.startCall(call, headers);
   }
 

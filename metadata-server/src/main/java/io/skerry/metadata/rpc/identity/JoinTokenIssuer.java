@@ -25,7 +25,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.PeerIdentity;

@@ -31,7 +31,7 @@ import io.skerry.proto.rpc.ListLinksReply;
 import io.skerry.proto.rpc.ListLinksRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
 import java.util.ArrayList;

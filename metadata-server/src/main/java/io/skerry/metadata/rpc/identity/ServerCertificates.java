@@ -9,7 +9,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;

@@ -29,8 +29,8 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.SyncJobMessages;
-import io.skerry.transport.security.Impersonation;
-import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.auth.Impersonation;
+import io.skerry.transport.auth.PeerCertificate;
 import java.time.Duration;
 import java.util.List;
 

@@ -26,9 +26,10 @@ import io.skerry.metadata.raft.lease.ClockReading;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.AuthorizationInterceptor;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.ByteArrayInputStream;
@@ -68,7 +69,7 @@ final class RaftTransportTest {
     transport = new RaftTransport(tls, "127.0.0.1:1", 6);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .sslContext(tls.serverContext())
+            .sslContext(TlsContexts.server(tls))
             .addService(
                 ServerInterceptors.intercept(
                     transport.service(), new AuthorizationInterceptor(CLUSTER)))
@@ -261,7 +262,7 @@ final class RaftTransportTest {
       throws IOException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-            .sslContext(caller.clientContext())
+            .sslContext(TlsContexts.client(caller))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();
     try {

@@ -13,7 +13,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

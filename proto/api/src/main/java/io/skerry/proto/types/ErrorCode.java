@@ -1,117 +1,129 @@
 package io.skerry.proto.types;
 
-import io.grpc.Status;
-
 /// The errors that a request can return. Each has a stable wire number, an errno name, a gRPC
 /// status, and a flag that says whether the client library retries it automatically.
 public enum ErrorCode {
-  NOT_FOUND(1, "ENOENT", Status.Code.NOT_FOUND, false, "No such file or directory"),
-  ALREADY_EXISTS(2, "EEXIST", Status.Code.ALREADY_EXISTS, false, "File exists"),
-  NOT_A_DIRECTORY(3, "ENOTDIR", Status.Code.FAILED_PRECONDITION, false, "Not a directory"),
-  IS_A_DIRECTORY(4, "EISDIR", Status.Code.FAILED_PRECONDITION, false, "Is a directory"),
-  DIRECTORY_NOT_EMPTY(
-      5, "ENOTEMPTY", Status.Code.FAILED_PRECONDITION, false, "Directory not empty"),
-  PERMISSION_DENIED(6, "EACCES", Status.Code.PERMISSION_DENIED, false, "Permission denied"),
-  NOT_PERMITTED(7, "EPERM", Status.Code.PERMISSION_DENIED, false, "Operation not permitted"),
-  INVALID_ARGUMENT(8, "EINVAL", Status.Code.INVALID_ARGUMENT, false, "Invalid argument"),
-  NAME_TOO_LONG(9, "ENAMETOOLONG", Status.Code.INVALID_ARGUMENT, false, "File name too long"),
+  NOT_FOUND(1, "ENOENT", Status.NOT_FOUND, false, "No such file or directory"),
+  ALREADY_EXISTS(2, "EEXIST", Status.ALREADY_EXISTS, false, "File exists"),
+  NOT_A_DIRECTORY(3, "ENOTDIR", Status.FAILED_PRECONDITION, false, "Not a directory"),
+  IS_A_DIRECTORY(4, "EISDIR", Status.FAILED_PRECONDITION, false, "Is a directory"),
+  DIRECTORY_NOT_EMPTY(5, "ENOTEMPTY", Status.FAILED_PRECONDITION, false, "Directory not empty"),
+  PERMISSION_DENIED(6, "EACCES", Status.PERMISSION_DENIED, false, "Permission denied"),
+  NOT_PERMITTED(7, "EPERM", Status.PERMISSION_DENIED, false, "Operation not permitted"),
+  INVALID_ARGUMENT(8, "EINVAL", Status.INVALID_ARGUMENT, false, "Invalid argument"),
+  NAME_TOO_LONG(9, "ENAMETOOLONG", Status.INVALID_ARGUMENT, false, "File name too long"),
   CROSS_NAMESPACE(
-      10, "EXDEV", Status.Code.FAILED_PRECONDITION, false, "Invalid cross-namespace operation"),
-  SYMBOLIC_LINK_LOOP(
-      11, "ELOOP", Status.Code.FAILED_PRECONDITION, false, "Too many symbolic links"),
-  NO_SPACE(12, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "No space left"),
-  STALE(13, "ESTALE", Status.Code.NOT_FOUND, false, "Stale file handle"),
-  VERSION_CONFLICT(
-      14, "EAGAIN", Status.Code.ABORTED, false, "The file was changed by another writer"),
-  FILE_TOO_LARGE(15, "EFBIG", Status.Code.OUT_OF_RANGE, false, "File too large"),
-  TOO_MANY_LINKS(16, "EMLINK", Status.Code.FAILED_PRECONDITION, false, "Too many links"),
-  NOT_SUPPORTED(17, "EOPNOTSUPP", Status.Code.INVALID_ARGUMENT, false, "Operation not supported"),
-  NO_SUCH_DEVICE(18, "ENXIO", Status.Code.FAILED_PRECONDITION, false, "No such device or address"),
-  NO_DATA(19, "ENODATA", Status.Code.NOT_FOUND, false, "No data available"),
+      10, "EXDEV", Status.FAILED_PRECONDITION, false, "Invalid cross-namespace operation"),
+  SYMBOLIC_LINK_LOOP(11, "ELOOP", Status.FAILED_PRECONDITION, false, "Too many symbolic links"),
+  NO_SPACE(12, "ENOSPC", Status.RESOURCE_EXHAUSTED, false, "No space left"),
+  STALE(13, "ESTALE", Status.NOT_FOUND, false, "Stale file handle"),
+  VERSION_CONFLICT(14, "EAGAIN", Status.ABORTED, false, "The file was changed by another writer"),
+  FILE_TOO_LARGE(15, "EFBIG", Status.OUT_OF_RANGE, false, "File too large"),
+  TOO_MANY_LINKS(16, "EMLINK", Status.FAILED_PRECONDITION, false, "Too many links"),
+  NOT_SUPPORTED(17, "EOPNOTSUPP", Status.INVALID_ARGUMENT, false, "Operation not supported"),
+  NO_SUCH_DEVICE(18, "ENXIO", Status.FAILED_PRECONDITION, false, "No such device or address"),
+  NO_DATA(19, "ENODATA", Status.NOT_FOUND, false, "No data available"),
   /// The server is not the leader of the metadata group. The request was not executed.
-  NOT_LEADER(20, "EAGAIN", Status.Code.UNAVAILABLE, true, "Not the leader"),
+  NOT_LEADER(20, "EAGAIN", Status.UNAVAILABLE, true, "Not the leader"),
   /// The request may or may not have been executed. Retry with the same request number.
-  RETRY(21, "EAGAIN", Status.Code.UNAVAILABLE, true, "Try again"),
+  RETRY(21, "EAGAIN", Status.UNAVAILABLE, true, "Try again"),
   /// A queue is full. The request was not executed.
-  BUSY(22, "EAGAIN", Status.Code.RESOURCE_EXHAUSTED, true, "Busy"),
+  BUSY(22, "EAGAIN", Status.RESOURCE_EXHAUSTED, true, "Busy"),
   /// No response arrived before the deadline, or the metadata group has no quorum.
-  UNAVAILABLE(23, "EIO", Status.Code.UNAVAILABLE, false, "Service unavailable"),
+  UNAVAILABLE(23, "EIO", Status.UNAVAILABLE, false, "Service unavailable"),
   /// The client has already acknowledged this request number, and its outcome has been discarded.
-  DUPLICATE(24, "EIO", Status.Code.FAILED_PRECONDITION, false, "Duplicate of a completed request"),
+  DUPLICATE(24, "EIO", Status.FAILED_PRECONDITION, false, "Duplicate of a completed request"),
   /// The session has ended or is unknown to this metadata group.
-  SESSION_LOST(25, "EIO", Status.Code.FAILED_PRECONDITION, false, "Session lost"),
+  SESSION_LOST(25, "EIO", Status.FAILED_PRECONDITION, false, "Session lost"),
   /// The request may or may not have been applied. Raised only by the client library.
-  OUTCOME_UNKNOWN(26, "EIO", Status.Code.UNKNOWN, false, "Outcome unknown"),
+  OUTCOME_UNKNOWN(26, "EIO", Status.UNKNOWN, false, "Outcome unknown"),
   /// A commit carried too few receipts, or receipts that disagree.
-  NOT_ENOUGH_REPLICAS(30, "EIO", Status.Code.FAILED_PRECONDITION, false, "Not enough replicas"),
+  NOT_ENOUGH_REPLICAS(30, "EIO", Status.FAILED_PRECONDITION, false, "Not enough replicas"),
   /// The request's placement group epoch is not the current one.
-  STALE_EPOCH(31, "EIO", Status.Code.FAILED_PRECONDITION, false, "Placement changed"),
+  STALE_EPOCH(31, "EIO", Status.FAILED_PRECONDITION, false, "Placement changed"),
   /// The chunk is not allocated to the caller's live session.
-  NOT_ALLOCATED(32, "EIO", Status.Code.FAILED_PRECONDITION, false, "Chunk not allocated"),
-  CHUNK_NOT_FOUND(33, "EIO", Status.Code.NOT_FOUND, false, "No such chunk"),
+  NOT_ALLOCATED(32, "EIO", Status.FAILED_PRECONDITION, false, "Chunk not allocated"),
+  CHUNK_NOT_FOUND(33, "EIO", Status.NOT_FOUND, false, "No such chunk"),
   /// The chunk or one of its blocks already exists with different data, or the chunk is already
   /// complete.
-  CHUNK_CONFLICT(34, "EIO", Status.Code.ALREADY_EXISTS, false, "Chunk exists with different data"),
-  CHECKSUM_MISMATCH(35, "EIO", Status.Code.DATA_LOSS, false, "Checksum mismatch"),
-  CAPABILITY_REFUSED(36, "EACCES", Status.Code.PERMISSION_DENIED, false, "Capability refused"),
+  CHUNK_CONFLICT(34, "EIO", Status.ALREADY_EXISTS, false, "Chunk exists with different data"),
+  CHECKSUM_MISMATCH(35, "EIO", Status.DATA_LOSS, false, "Checksum mismatch"),
+  CAPABILITY_REFUSED(36, "EACCES", Status.PERMISSION_DENIED, false, "Capability refused"),
   /// The node cannot confirm its cluster membership and rejects all requests.
-  NOT_SERVING(37, "EIO", Status.Code.UNAVAILABLE, false, "Node is not serving"),
+  NOT_SERVING(37, "EIO", Status.UNAVAILABLE, false, "Node is not serving"),
   /// The data cannot be stored inline and must be written to storage nodes.
-  NOT_INLINE(38, "EIO", Status.Code.FAILED_PRECONDITION, false, "Data cannot be stored inline"),
-  UNAUTHENTICATED(40, "EACCES", Status.Code.UNAUTHENTICATED, false, "No valid certificate"),
+  NOT_INLINE(38, "EIO", Status.FAILED_PRECONDITION, false, "Data cannot be stored inline"),
+  UNAUTHENTICATED(40, "EACCES", Status.UNAUTHENTICATED, false, "No valid certificate"),
   ROLE_REFUSED(
-      41, "EACCES", Status.Code.PERMISSION_DENIED, false, "Operation not allowed for this role"),
-  TOKEN_REFUSED(42, "EACCES", Status.Code.PERMISSION_DENIED, false, "Token refused"),
-  WRONG_CLUSTER(43, "EINVAL", Status.Code.FAILED_PRECONDITION, false, "Belongs to another cluster"),
-  CLOCK_SKEW(44, "EIO", Status.Code.FAILED_PRECONDITION, false, "Clock skew too large"),
-  OUT_OF_RANGE(45, "ERANGE", Status.Code.INVALID_ARGUMENT, false, "Numerical result out of range"),
-  TOO_BIG(46, "E2BIG", Status.Code.INVALID_ARGUMENT, false, "Argument list too long"),
-  QUOTA_EXCEEDED(47, "EDQUOT", Status.Code.RESOURCE_EXHAUSTED, false, "Disk quota exceeded"),
+      41, "EACCES", Status.PERMISSION_DENIED, false, "Operation not allowed for this role"),
+  TOKEN_REFUSED(42, "EACCES", Status.PERMISSION_DENIED, false, "Token refused"),
+  WRONG_CLUSTER(43, "EINVAL", Status.FAILED_PRECONDITION, false, "Belongs to another cluster"),
+  CLOCK_SKEW(44, "EIO", Status.FAILED_PRECONDITION, false, "Clock skew too large"),
+  OUT_OF_RANGE(45, "ERANGE", Status.INVALID_ARGUMENT, false, "Numerical result out of range"),
+  TOO_BIG(46, "E2BIG", Status.INVALID_ARGUMENT, false, "Argument list too long"),
+  QUOTA_EXCEEDED(47, "EDQUOT", Status.RESOURCE_EXHAUSTED, false, "Disk quota exceeded"),
   /// Another owner holds a conflicting lock.
-  LOCKED(51, "EAGAIN", Status.Code.ABORTED, false, "Locked by another owner"),
+  LOCKED(51, "EAGAIN", Status.ABORTED, false, "Locked by another owner"),
   /// Waiting for the lock would deadlock, because its holders are waiting for the caller.
-  DEADLOCK(52, "EDEADLK", Status.Code.ABORTED, false, "Resource deadlock avoided"),
-  TOO_MANY_LOCKS(53, "ENOLCK", Status.Code.RESOURCE_EXHAUSTED, false, "No locks available"),
+  DEADLOCK(52, "EDEADLK", Status.ABORTED, false, "Resource deadlock avoided"),
+  TOO_MANY_LOCKS(53, "ENOLCK", Status.RESOURCE_EXHAUSTED, false, "No locks available"),
   /// The lock guarding the request ended with its session and may now have another owner.
-  LOCK_LOST(54, "EIO", Status.Code.FAILED_PRECONDITION, false, "Lock lost"),
+  LOCK_LOST(54, "EIO", Status.FAILED_PRECONDITION, false, "Lock lost"),
   /// The change feed was trimmed past the reader's cursor. The reader must list the current state
   /// and resume from there.
-  CURSOR_EXPIRED(55, "EIO", Status.Code.OUT_OF_RANGE, false, "Cursor expired"),
+  CURSOR_EXPIRED(55, "EIO", Status.OUT_OF_RANGE, false, "Cursor expired"),
   /// Every version of the key that wraps the file key was destroyed. The file is permanently
   /// unreadable.
-  KEY_DESTROYED(56, "EIO", Status.Code.FAILED_PRECONDITION, false, "Key destroyed"),
+  KEY_DESTROYED(56, "EIO", Status.FAILED_PRECONDITION, false, "Key destroyed"),
   /// The target is part of a snapshot, is a file version, or is on the read-only side of a mirror.
-  READ_ONLY(57, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Read-only file system"),
+  READ_ONLY(57, "EROFS", Status.FAILED_PRECONDITION, false, "Read-only file system"),
   /// Another mirror service or a failover has taken over the mirror link.
-  FENCED(58, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Mirror link taken over"),
+  FENCED(58, "EROFS", Status.FAILED_PRECONDITION, false, "Mirror link taken over"),
   /// The caller is a mirror identity that was revoked because its link was deleted.
-  MIRROR_DELETED(59, "EACCES", Status.Code.PERMISSION_DENIED, false, "Mirror link deleted"),
+  MIRROR_DELETED(59, "EACCES", Status.PERMISSION_DENIED, false, "Mirror link deleted"),
   /// The handle of an open file was signed with a retired MAC secret. The client library retries
   /// with a renewed handle.
-  HANDLE_RETIRED(62, "ESTALE", Status.Code.FAILED_PRECONDITION, false, "Handle retired"),
+  HANDLE_RETIRED(62, "ESTALE", Status.FAILED_PRECONDITION, false, "Handle retired"),
   /// The storage nodes are full, and old versions and trash entries are being deleted. The client
   /// library waits for the space.
-  RECLAIMING_SPACE(63, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "Space is being reclaimed"),
+  RECLAIMING_SPACE(63, "ENOSPC", Status.RESOURCE_EXHAUSTED, false, "Space is being reclaimed"),
   /// The caller is a storage node or worker that was permanently removed from the cluster.
-  NODE_REMOVED(64, "EACCES", Status.Code.PERMISSION_DENIED, false, "Node was removed"),
+  NODE_REMOVED(64, "EACCES", Status.PERMISSION_DENIED, false, "Node was removed"),
   /// A storage node cannot obtain a chunk from an external store or another site. The node itself
   /// is healthy.
-  ORIGIN_UNAVAILABLE(65, "EIO", Status.Code.UNAVAILABLE, false, "Origin unavailable"),
+  ORIGIN_UNAVAILABLE(65, "EIO", Status.UNAVAILABLE, false, "Origin unavailable"),
   /// The identity provider does not confirm the caller's account or role at present. The same
   /// certificate works again once it does, usually after the user signs in.
-  SUSPENDED(66, "EACCES", Status.Code.UNAUTHENTICATED, false, "Account suspended"),
+  SUSPENDED(66, "EACCES", Status.UNAUTHENTICATED, false, "Account suspended"),
   /// The mirror of the namespace has another primary since the file or feed was opened, or the ID
   /// in the request was obtained. Open it again. Raised only by the client library.
-  MOVED(70, "ESTALE", Status.Code.FAILED_PRECONDITION, false, "Moved to another site"),
-  INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
+  MOVED(70, "ESTALE", Status.FAILED_PRECONDITION, false, "Moved to another site"),
+  INTERNAL(50, "EIO", Status.INTERNAL, false, "Internal error");
+
+  /// The class of an error, named as the gRPC status with which it is sent.
+  public enum Status {
+    ABORTED,
+    ALREADY_EXISTS,
+    DATA_LOSS,
+    FAILED_PRECONDITION,
+    INTERNAL,
+    INVALID_ARGUMENT,
+    NOT_FOUND,
+    OUT_OF_RANGE,
+    PERMISSION_DENIED,
+    RESOURCE_EXHAUSTED,
+    UNAUTHENTICATED,
+    UNAVAILABLE,
+    UNKNOWN
+  }
 
   private final int number;
   private final String posix;
-  private final Status.Code status;
+  private final Status status;
   private final boolean retryable;
   private final String text;
 
-  ErrorCode(int number, String posix, Status.Code status, boolean retryable, String text) {
+  ErrorCode(int number, String posix, Status status, boolean retryable, String text) {
     this.number = number;
     this.posix = posix;
     this.status = status;
@@ -129,7 +141,7 @@ public enum ErrorCode {
     return posix;
   }
 
-  public Status.Code status() {
+  public Status status() {
     return status;
   }
 

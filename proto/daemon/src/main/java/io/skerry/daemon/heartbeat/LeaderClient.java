@@ -7,7 +7,7 @@ import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc.StorageMembershipServiceBlockingStub;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;

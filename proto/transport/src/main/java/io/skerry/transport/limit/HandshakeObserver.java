@@ -6,8 +6,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.net.Sockets;
-import io.skerry.transport.security.PeerCertificate;
 import java.util.function.Consumer;
 
 /// Reports a client's certificate after gRPC has installed its HTTP/2 handler and before that

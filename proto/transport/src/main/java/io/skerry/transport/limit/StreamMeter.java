@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -99,7 +99,7 @@ final class StreamMeter extends Http2FrameListenerDecorator {
     return new DefaultHttp2Headers()
         .status("200")
         .add("content-type", "application/grpc")
-        .addInt("grpc-status", ErrorCode.BUSY.status().value())
+        .addInt("grpc-status", ErrorTrailer.status(ErrorCode.BUSY).value())
         .add("grpc-message", reason)
         .add(ErrorTrailer.NAME, ErrorTrailer.encode(ErrorCode.BUSY, reason));
   }

@@ -1,6 +1,5 @@
 package io.skerry.transport.security;
 
-import io.grpc.Context;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.Role;
@@ -17,9 +16,6 @@ import java.util.stream.Collectors;
 /// The identity of a certificate holder, encoded as the subject alternative name
 /// `skerry://CLUSTER/ROLE/NAME`. Immutable.
 public record PeerIdentity(String cluster, Role role, String name) {
-  /// The identity of the caller, in every server call that passed {@link AuthorizationInterceptor}.
-  public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
-
   private static final int SAN_TYPE_URI = 6;
 
   /// Returns the URI used in certificates.

@@ -1,4 +1,4 @@
-/// Mutual TLS, peer identities, tokens and the interceptors that authorize a call.
+/// Certificates, peer identities and tokens. Part of the library's public API.
 @NullMarked
 package io.skerry.transport.security;
 

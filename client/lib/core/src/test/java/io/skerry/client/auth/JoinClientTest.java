@@ -15,8 +15,9 @@ import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc.JoinServiceImplBase;
 import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.EnrollmentSecret;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
@@ -106,7 +107,7 @@ final class JoinClientTest {
   }
 
   private FakeServer server(Role role) throws Exception {
-    return new FakeServer(ca.identity(role, "m1").joinContext(), service);
+    return new FakeServer(TlsContexts.join(ca.identity(role, "m1")), service);
   }
 
   @Test

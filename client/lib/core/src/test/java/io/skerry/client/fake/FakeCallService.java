@@ -13,7 +13,7 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc.CallServiceImplBase;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.Objects;
 
 /// Dispatches multiplexed calls to a fake service, as a metadata server does.

@@ -5,6 +5,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ public final class FakeCluster implements AutoCloseable {
       addStorage();
     }
     FakeServer metadata =
-        new FakeServer(ca.identity(Role.METADATA, "m1").serverContext(), files, sessions, tasks);
+        new FakeServer(
+            TlsContexts.server(ca.identity(Role.METADATA, "m1")), files, sessions, tasks);
     servers.add(metadata);
     config =
         ClientConfig.of(
@@ -66,7 +68,8 @@ public final class FakeCluster implements AutoCloseable {
     int node = storages.size() + 1;
     FakeStorage storage = new FakeStorage(node);
     String name = "s" + node;
-    FakeServer server = new FakeServer(ca.identity(Role.STORAGE, name).serverContext(), storage);
+    FakeServer server =
+        new FakeServer(TlsContexts.server(ca.identity(Role.STORAGE, name)), storage);
     files.addNode(node, name, server.address());
     storages.add(storage);
     servers.add(node - 1, server);

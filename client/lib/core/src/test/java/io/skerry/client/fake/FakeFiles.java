@@ -32,7 +32,7 @@ import io.skerry.proto.rpc.UnlinkRequest;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;

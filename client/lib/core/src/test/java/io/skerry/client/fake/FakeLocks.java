@@ -8,7 +8,7 @@ import io.skerry.proto.rpc.LockServiceGrpc.LockServiceImplBase;
 import io.skerry.proto.rpc.ReleaseLocksReply;
 import io.skerry.proto.rpc.ReleaseLocksRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -17,7 +17,7 @@ import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.SessionServiceGrpc.SessionServiceImplBase;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -19,7 +19,7 @@ import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

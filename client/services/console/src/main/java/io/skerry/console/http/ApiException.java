@@ -45,7 +45,7 @@ public final class ApiException extends RuntimeException {
     };
   }
 
-  /// Never returns 401, which means that the browser has no session.
+  /// Maps an error's class to HTTP, but never to 401, which means that the browser has no session.
   private static int statusOf(ErrorCode code) {
     return switch (code.status()) {
       case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpStatus.BAD_REQUEST_400;

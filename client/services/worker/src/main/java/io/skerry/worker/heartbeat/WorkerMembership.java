@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreRegistry;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
@@ -37,7 +38,7 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
   public WorkerMembership(
       HeartbeatSource source, PersistedServerList servers, MutualTls tls, StoreRegistry stores)
       throws SSLException {
-    this.context = tls.clientContext();
+    this.context = TlsContexts.client(tls);
     this.tls = tls;
     this.stores = stores;
     this.heartbeats = new HeartbeatClient(source, servers, this::channel, this);
@@ -82,7 +83,8 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
         channels.computeIfAbsent(
             address,
             target ->
-                tls.reconnectOnChange(
+                TlsContexts.reconnectOnChange(
+                    tls,
                     HeartbeatChannels.withKeepAlive(
                             ChannelResolver.builderFor(target, ServerNames.ofRole(Role.METADATA)))
                         .sslContext(context)

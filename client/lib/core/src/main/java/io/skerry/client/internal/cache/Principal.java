@@ -3,7 +3,7 @@ package io.skerry.client.internal.cache;
 import com.google.protobuf.Message;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.Optional;
 
 /// The user whose permissions apply to a request. Cached responses are never shared between

@@ -26,7 +26,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

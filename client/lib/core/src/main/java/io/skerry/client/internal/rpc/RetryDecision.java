@@ -5,7 +5,7 @@ import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.security.PeerIdentity;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

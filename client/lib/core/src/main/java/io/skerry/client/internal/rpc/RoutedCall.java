@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.skerry.client.internal.session;
 
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -19,7 +19,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

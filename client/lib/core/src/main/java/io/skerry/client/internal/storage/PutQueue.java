@@ -8,7 +8,7 @@ import io.skerry.proto.rpc.PutReply;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.PutResult;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import java.util.ArrayList;

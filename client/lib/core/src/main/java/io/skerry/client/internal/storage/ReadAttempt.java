@@ -9,7 +9,7 @@ import io.skerry.client.internal.layout.BlockRequest;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;

@@ -5,7 +5,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.marshal.BulkMessage;
 import java.util.List;
 

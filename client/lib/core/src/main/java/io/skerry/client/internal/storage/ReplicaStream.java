@@ -5,7 +5,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.proto.rpc.Receipt;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.net.Congestion;
 import java.util.ArrayDeque;

@@ -19,10 +19,11 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.ClientId;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.net.Congestion;
 import io.skerry.transport.net.Sockets;
-import io.skerry.transport.security.ClientId;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.util.HashMap;
@@ -186,13 +187,14 @@ public final class ChannelPool implements AutoCloseable {
             .intercept(metadata ? List.of(trust, clientId) : List.of())
             .sslContext(tlsContext())
             .build();
-    return new Connection(tls.reconnectOnChange(channel), new MetadataCaller(channel, loop));
+    return new Connection(
+        TlsContexts.reconnectOnChange(tls, channel), new MetadataCaller(channel, loop));
   }
 
   private SslContext tlsContext() {
     if (context.isEmpty()) {
       try {
-        context = Optional.of(Sockets.tls(tls.clientContext()));
+        context = Optional.of(Sockets.tls(TlsContexts.client(tls)));
       } catch (SSLException e) {
         throw new IllegalStateException("the certificate or its key cannot be used", e);
       }

@@ -8,7 +8,7 @@ import io.skerry.proto.rpc.EnrollReply;
 import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import java.security.MessageDigest;

@@ -16,7 +16,7 @@ import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;

@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.skerry.proto.rpc.CallReplyBatch;
-import io.skerry.transport.security.TrustInterceptor;
+import io.skerry.transport.auth.TrustInterceptor;
 import java.util.OptionalLong;
 
 /// Remembers the trust ID and the digest of the mirror locations in the latest response from a

@@ -16,8 +16,9 @@ import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.time.Duration;
 import java.util.List;
@@ -45,8 +46,8 @@ final class FollowerReadsTest {
   @BeforeEach
   void start() throws Exception {
     MutualTls tls = ca.identity(Role.METADATA, "m1");
-    leader = new FakeServer(tls.serverContext(), leaderService, sessions);
-    follower = new FakeServer(tls.serverContext(), followerService);
+    leader = new FakeServer(TlsContexts.server(tls), leaderService, sessions);
+    follower = new FakeServer(TlsContexts.server(tls), followerService);
     sessions.advertise(
         ServerList.newBuilder()
             .setVersion(2)

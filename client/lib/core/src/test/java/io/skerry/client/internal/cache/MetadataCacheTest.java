@@ -12,7 +12,7 @@ import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
-import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.auth.Impersonation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class LostLockResponseTest {
     FakeLocks locks = new FakeLocks();
     try (FakeServer server =
         new FakeServer(
-            ca.identity(Role.METADATA, "m1").serverContext(),
+            TlsContexts.server(ca.identity(Role.METADATA, "m1")),
             new FakeNamespaceService(),
             new FakeSessions(60_000),
             locks)) {

@@ -20,8 +20,9 @@ import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -49,8 +50,8 @@ final class RoutingTest {
   @BeforeEach
   void start() throws Exception {
     MutualTls tls = ca.identity(Role.METADATA, "m1");
-    server = new FakeServer(tls.serverContext(), service, sessions);
-    other = new FakeServer(tls.serverContext(), otherService, sessions);
+    server = new FakeServer(TlsContexts.server(tls), service, sessions);
+    other = new FakeServer(TlsContexts.server(tls), otherService, sessions);
   }
 
   @AfterEach

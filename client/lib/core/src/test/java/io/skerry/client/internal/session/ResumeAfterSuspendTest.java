@@ -23,8 +23,9 @@ import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class ResumeAfterSuspendTest {
   private final FakeNamespaceService service = new FakeNamespaceService();
   private final FakeSessions sessionService = new FakeSessions(600_000);
   private final FakeServer server =
-      new FakeServer(ca.identity(Role.METADATA, "m1").serverContext(), service, sessionService);
+      new FakeServer(TlsContexts.server(ca.identity(Role.METADATA, "m1")), service, sessionService);
   private final ChannelPool channels = new ChannelPool(ca.identity(Role.USER, "alice"));
 
   ResumeAfterSuspendTest() throws IOException {}

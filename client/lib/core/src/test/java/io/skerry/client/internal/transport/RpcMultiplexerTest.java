@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,7 +55,7 @@ final class RpcMultiplexerTest {
   @BeforeEach
   void start() throws Exception {
     MutualTls tls = ca.identity(Role.METADATA, "m1");
-    server = new FakeServer(tls.serverContext(), new FakeNamespaceService(), calls);
+    server = new FakeServer(TlsContexts.server(tls), new FakeNamespaceService(), calls);
     for (int i = 0; i < 16; i++) {
       assertEquals(UNARY_INODE, stat(TIMEOUT_MILLIS));
     }

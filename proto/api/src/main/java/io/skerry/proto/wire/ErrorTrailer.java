@@ -1,4 +1,4 @@
-package io.skerry.proto.types;
+package io.skerry.proto.wire;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
+import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.util.Base64;
@@ -51,9 +52,14 @@ public final class ErrorTrailer {
   private static StatusRuntimeException of(
       ErrorCode code, String message, ErrorDetail.Builder builder) {
     return exception(
-        Status.fromCode(code.status())
+        Status.fromCode(status(code))
             .withDescription(abbreviate(code.reasonOrText(message), MAX_DESCRIPTION)),
         builder.setCode(code.number()).setMessage(abbreviate(message, MAX_MESSAGE)).build());
+  }
+
+  /// Returns the gRPC status with which an error is sent.
+  public static Status.Code status(ErrorCode code) {
+    return Status.Code.valueOf(code.status().name());
   }
 
   /// Returns the trailer's value as it appears in HTTP/2, for a response that bypasses gRPC.

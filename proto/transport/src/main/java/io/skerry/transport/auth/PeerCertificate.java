@@ -1,9 +1,12 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
@@ -46,6 +49,11 @@ public record PeerCertificate(
     Optional<PeerCertificate> read = read(session);
     read.ifPresent(certificate -> session.putValue(SESSION_CACHE_KEY, certificate));
     return read;
+  }
+
+  /// Returns whether a process still trusts the CA of this certificate.
+  public boolean isTrustedBy(MutualTls tls) {
+    return chain.isTrustedBy(tls.trust());
   }
 
   /// Returns whether the certificate was issued for the visitors of a share link.

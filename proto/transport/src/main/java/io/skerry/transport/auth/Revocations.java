@@ -1,5 +1,6 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
+import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.PresentedCredential;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

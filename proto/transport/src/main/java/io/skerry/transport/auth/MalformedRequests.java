@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -10,7 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;

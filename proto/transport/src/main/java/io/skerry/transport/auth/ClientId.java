@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.grpc.Context;
 import io.grpc.Metadata;

@@ -1,8 +1,9 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.skerry.transport.security.MutualTls;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Supplier;

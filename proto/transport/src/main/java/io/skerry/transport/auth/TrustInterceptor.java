@@ -1,11 +1,12 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.security.MutualTls;
 import java.nio.ByteBuffer;
 
 /// Rejects calls on connections whose CA was retired after the handshake. Runs after
@@ -38,7 +39,7 @@ public record TrustInterceptor(MutualTls tls) implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    return tls.trusts(PeerCertificate.CURRENT.get())
+    return PeerCertificate.CURRENT.get().isTrustedBy(tls)
         ? next.startCall(call, headers)
         : ErrorTrailer.refuse(call, ErrorCode.UNAUTHENTICATED, RETIRED);
   }

@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

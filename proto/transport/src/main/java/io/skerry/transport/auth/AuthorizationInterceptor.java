@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -7,8 +7,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.Set;
 /// service allows. The check runs on every call, not only at the handshake. Unlisted services are
 /// denied to all callers. Thread-safe.
 public final class AuthorizationInterceptor implements ServerInterceptor {
+  /// The identity of the caller, in every server call that passed this interceptor.
+  public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
+
   /// Name of the Raft service, whose methods are defined manually in `metadata.raft.transport`.
   public static final String RAFT_SERVICE = "skerry.raft.v1.RaftTransport";
 
@@ -105,7 +109,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     }
     Context context =
         Context.current()
-            .withValue(PeerIdentity.CALLER, caller)
+            .withValue(CALLER, caller)
             .withValue(PeerCertificate.CURRENT, certificate.get());
     return Contexts.interceptCall(context, call, headers, next);
   }

@@ -1,4 +1,4 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;

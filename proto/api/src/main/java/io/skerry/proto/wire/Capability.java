@@ -1,6 +1,9 @@
-package io.skerry.proto.types;
+package io.skerry.proto.wire;
 
 import com.google.protobuf.ByteString;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -1,5 +1,6 @@
-package io.skerry.transport.security;
+package io.skerry.transport.auth;
 
+import io.skerry.transport.security.TrustBundle;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
