@@ -1,8 +1,8 @@
 """Runs the users, clients and faults of the sync check, and verifies the result.
 
-Usage: sync-clients.py SKERRY WORK SEED SECONDS true|false
+Usage: sync-clients.py SKERRY WORK SEED SECONDS true|false DISKS
 
-WORK/a holds the initial files, whose contents must be distinct. The last argument enables sabotage.
+WORK/a holds the initial files, whose contents must be distinct. The fifth argument enables sabotage.
 """
 import contextlib
 import ctypes
@@ -28,6 +28,9 @@ AT_FDCWD, RENAME_NOREPLACE, RENAME_EXCHANGE = -100, 1, 2
 SIZES = [100] * 20 + [70_000] * 4 + [2_000_000]
 launcher, work, seconds = sys.argv[1], Path(sys.argv[2]), int(sys.argv[4])
 rng, sabotage = random.Random(sys.argv[3]), sys.argv[5] == "true"
+disks = dict(zip("abc", sys.argv[6].split()))
+# The mount point of the third folder, if it is on exFAT.
+exfat = work / "exfat"
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -36,14 +39,23 @@ def require(condition, message):
         sys.exit(message)
 
 
-def skerry(*arguments):
-    result = subprocess.run([launcher, *arguments], capture_output=True, text=True, timeout=TIMEOUT)
+def skerry(*arguments, env=None):
+    result = subprocess.run([launcher, *arguments], capture_output=True, text=True, timeout=TIMEOUT, env=env)
     require(result.returncode == 0, f"{arguments}: exit code {result.returncode}\n{result.stdout}{result.stderr}")
     return result.stdout
 
 
 def rename(source, target, flags):
-    if libc.renameat2(AT_FDCWD, bytes(source), AT_FDCWD, bytes(target), flags) != 0:
+    if target.is_relative_to(exfat):  # It lacks both flags, so its client is paused meanwhile.
+        if flags == RENAME_EXCHANGE:
+            target.rename(exfat / "old")
+            source.rename(target)
+            (exfat / "old").rename(source)
+        elif target.exists():
+            raise OSError(errno.EEXIST, "File exists", str(target))
+        else:
+            source.rename(target)
+    elif libc.renameat2(AT_FDCWD, bytes(source), AT_FDCWD, bytes(target), flags) != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
 
 
@@ -68,7 +80,11 @@ def read_tree(root):
 
 
 def differences(tree, *roots):
-    return sorted({f"{root.name}/{path}" for root in roots for path, _ in tree.items() ^ read_tree(root).items()})[:10]
+    def comparable(files, root):
+        return {(path, value[1] if root.is_relative_to(exfat) else value) for path, value in files.items()}
+
+    return sorted({f"{root.name}/{path}" for root in roots
+                   for path, _ in comparable(tree, root) ^ comparable(read_tree(root), root)})[:10]
 
 
 class Ledger:
@@ -111,6 +127,7 @@ class Users:
     def change(self, folder):
         weights = {self.create: 8, self.replace: 6, self.append: 6, self.move: 3, self.delete: 2, self.chmod: 1,
                    self.move_directory: 0.5, self.delete_directory: 0.2}
+        self.outside = folder.parent / "outside"
         operation, = rng.choices(list(weights), list(weights.values()))
         shared = [path for path in entries(folder / "shared") if path.is_file()]
         path = rng.choice(shared) if shared and rng.random() < 0.6 else folder / rng.choice(self.initial)
@@ -169,7 +186,9 @@ class Users:
 
 class Client:
     def __init__(self, name, watches):
-        self.folder, self.log, self.watches = work / name, work / f"{name}.log", watches
+        self.folder = (exfat if disks[name] == "exfat" else work) / name
+        self.log, self.watches = work / f"{name}.log", watches
+        self.env = {**os.environ, "SKERRY_PORTABLE": "0" if disks[name] == "linux" else "1"}
         self.command = ["sync", "--device", name, str(self.folder), REMOTE]
         self.process = None
 
@@ -182,7 +201,18 @@ class Client:
         if not self.process:
             with open(self.log, "a") as log:
                 options = ["-v", "--watch"] if self.watches else ["-v"]
-                self.process = subprocess.Popen([launcher, *self.command, *options], stdout=log, stderr=log)
+                self.process = subprocess.Popen([launcher, *self.command, *options], stdout=log, stderr=log,
+                                                env=self.env)
+
+    def edit(self, users):
+        if not self.folder.is_relative_to(exfat):
+            return users.change(self.folder)
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            time.sleep(0.05)  # Lets a system call in progress end.
+            return users.change(self.folder)
+        finally:
+            self.process.send_signal(signal.SIGCONT)
 
     def kill(self):
         if self.process:
@@ -192,7 +222,7 @@ class Client:
 
     def sync(self):
         """Runs a pass that must succeed, and returns whether it did anything."""
-        report = json.loads(skerry(*self.command, "--json"))
+        report = json.loads(skerry(*self.command, "--json", env=self.env))
         totals = [report[key] for key in ("bytesUploaded", "bytesDownloaded", "conflicts")]
         return any([*totals, *report["uploaded"].values(), *report["downloaded"].values()])
 
@@ -226,7 +256,7 @@ def edit_under_faults(clients, users):
         while (elapsed := time.monotonic() - start) < seconds:
             for client in clients:
                 client.keep_running()
-                users.change(client.folder)
+                client.edit(users)
             if elapsed >= next_kill:
                 next(victims).kill()
                 kills += 1
@@ -279,6 +309,17 @@ def verify_uncontested(clients, users):
     print(f"after uncontested changes, the folders and the cluster hold the same {len(tree)} entries")
 
 
+def mount_exfat(initial):
+    """Also removes the initial files whose names exFAT cannot store."""
+    seen = {}
+    for path in sorted(entries(initial)):
+        if path.exists() and (seen.setdefault(str(path).lower(), path) != path or re.search(r'[<>:"\\|?*]', path.name)):
+            subprocess.run(["rm", "-r", path], check=True)
+    exfat.mkdir()
+    subprocess.run(["sh", "-ec", "truncate -s 4G image; mkfs.exfat -c 4K image; mount -t exfat-fuse -o loop image exfat"],
+                   cwd=work, check=True, stdout=subprocess.DEVNULL)
+
+
 def check(clients):
     folder = clients[0].folder
     tree = read_tree(folder)
@@ -305,7 +346,11 @@ os.umask(0o022)
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
 all_clients = [Client("a", watches=True), Client("b", watches=True), Client("c", watches=False)]
 try:
+    if disks["c"] == "exfat":
+        mount_exfat(all_clients[0].folder)
     check(all_clients)
 finally:
     for each in all_clients:
         each.kill()
+    if exfat.is_mount():
+        subprocess.run(["umount", "-l", exfat], check=True)

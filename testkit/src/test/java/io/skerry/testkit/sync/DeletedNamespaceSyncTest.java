@@ -22,6 +22,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -93,7 +94,7 @@ class DeletedNamespaceSyncTest {
       throws IOException {
     SyncOptions options = SyncOptions.defaults("test").withDirection(direction);
     Contents.write(admin.files(), "/" + name + "/both", CONTENT);
-    try (Endpoint local = FolderEndpoint.open(directory, "test", _ -> {});
+    try (Endpoint local = FolderEndpoint.open(directory, DiskBackend.LINUX, "test", _ -> {});
         Endpoint remote = new ClusterEndpoint(admin, "/" + name);
         SyncState state = SyncState.inMemory()) {
       SyncPair pair = new SyncPair(local, remote, state, options, SyncListener.NONE);

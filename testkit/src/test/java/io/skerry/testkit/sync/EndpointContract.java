@@ -87,6 +87,12 @@ public abstract class EndpointContract {
     }
   }
 
+  private void assertStored(Attributes wanted, Attributes stored) {
+    // The disks without modes are those without links.
+    assertEquals(endpoint.storesLinks() ? wanted : wanted.withMode(stored.mode()), stored);
+    assertEquals(endpoint.storesLinks(), stored.hasMode());
+  }
+
   static void assertStale(Executable call) {
     assertThrows(StaleEntryException.class, call);
   }
@@ -101,7 +107,9 @@ public abstract class EndpointContract {
             "empty",
             write("empty", new byte[0]),
             "link",
-            apply("link", new Operation.Link("../x", Attributes.NONE)),
+            endpoint.storesLinks()
+                ? apply("link", new Operation.Link("../x", Attributes.NONE))
+                : write("link", NEW),
             "dir",
             apply("dir", new Operation.MakeDirectory(DIRECTORY)));
     endpoint.flush();
@@ -109,19 +117,19 @@ public abstract class EndpointContract {
       assertTrue(made.get(name).matches(endpoint.stat(name)), name);
       assertTrue(made.get(name).matches(endpoint.list("").getOrDefault(name, Entry.ABSENT)), name);
     }
-    assertEquals(FILE, endpoint.stat("file").attributes());
+    assertStored(FILE, endpoint.stat("file").attributes());
     assertEquals(identity, endpoint.identity());
     assertEquals(Entry.ABSENT, endpoint.stat("file/below"));
     assertEquals(Entry.ABSENT, endpoint.stat("missing/below"));
     assertStale(() -> endpoint.list("file"));
     assertStale(() -> endpoint.list("missing"));
 
-    Attributes changed = new Attributes(0700, 1_000_000_000, "");
+    Attributes changed = new Attributes(0700, 1_000_000_000_000_000_000L, "");
     // An endpoint may withhold the stamp if the change could hide a concurrent write.
     Entry reported = apply("file", new Operation.SetAttributes(changed));
     Entry observed = endpoint.stat("file");
     assertTrue(reported.matches(observed) || reported.matches(observed.withoutStamp()));
-    assertEquals(changed, endpoint.stat("file").attributes());
+    assertStored(changed, endpoint.stat("file").attributes());
     assertTrue(write("file", NEW).matches(endpoint.stat("file")));
   }
 
@@ -129,7 +137,8 @@ public abstract class EndpointContract {
   protected void everyChangeIsConditional() throws IOException {
     Entry oldContent = write("f", OLD);
     Entry oldMode = write("f", NEW);
-    apply("f", new Operation.SetAttributes(new Attributes(0600, FILE.mtime(), "")));
+    long mtime = endpoint.storesLinks() ? FILE.mtime() : FILE.mtime() / 2;
+    apply("f", new Operation.SetAttributes(new Attributes(0600, mtime, "")));
     for (Entry stale : List.of(oldContent, oldMode)) {
       for (Operation.Action action :
           List.of(
@@ -181,6 +190,11 @@ public abstract class EndpointContract {
   protected void linksAreNeverFollowed() throws IOException {
     mkdir("d");
     Entry file = write("d/f", OLD);
+    if (!endpoint.storesLinks()) {
+      assertThrows(IOException.class, () -> apply("l", new Operation.Link("d", Attributes.NONE)));
+      assertEquals(Entry.ABSENT, endpoint.stat("l"));
+      return;
+    }
     apply("l", new Operation.Link("d", Attributes.NONE));
     assertEquals(Entry.ABSENT, endpoint.stat("l/f"));
     assertStale(() -> endpoint.list("l"));

@@ -12,6 +12,7 @@ import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import io.skerry.sync.internal.state.SyncState;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,12 @@ final class SyncedFolder implements AutoCloseable {
   private final SyncState state;
 
   SyncedFolder(Path root, Skerry client, String path) throws IOException {
+    this(root, DiskBackend.LINUX, client, path);
+  }
+
+  SyncedFolder(Path root, DiskBackend backend, Skerry client, String path) throws IOException {
     this.root = Files.createDirectories(root);
-    local = FolderEndpoint.open(root, "test", notice -> {});
+    local = FolderEndpoint.open(root, backend, "test", notice -> {});
     remote = new ClusterEndpoint(client, path);
 
     state = SyncState.inMemory();

@@ -254,6 +254,9 @@ final class AttributeMapper {
         wanted.xattrs().entrySet().stream()
             .allMatch(
                 xattr -> Arrays.equals(xattr.getValue(), actual.xattrs().get(xattr.getKey())));
+    if (!source.hasMode() || !copy.hasMode()) {
+      return hasXattrs;
+    }
     if (shared) {
       return hasXattrs && (((wanted.mode() ^ actual.mode()) & 0100) == 0 || !to.controls(copy));
     }

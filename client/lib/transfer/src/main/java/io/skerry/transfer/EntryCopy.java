@@ -83,7 +83,7 @@ abstract class EntryCopy implements Runnable {
     return !has(Flag.OWNERS)
         && existing.type() == source.type()
         && (existing.isRegular() || existing.isDirectory())
-        && (inherits() || context.to.isShared(existing));
+        && (inherits() || !source.hasMode() || context.to.isShared(existing));
   }
 
   /// Returns the attributes for a new copy.
@@ -95,8 +95,10 @@ abstract class EntryCopy implements Runnable {
   /// Returns the attributes for a copy that replaces the content of a shared entry.
   final EntryAttributes attributesFor(Entry original, Entry shared) throws IOException {
     context.attributes.warnIfWider(original, shared, context.listener::warned);
-    return context.attributes.forCopyOf(
-        original, inheritance, AttributeMapper.IGNORE, AttributeMapper.IGNORE);
+    EntryAttributes own =
+        context.attributes.forCopyOf(
+            original, inheritance, AttributeMapper.IGNORE, AttributeMapper.IGNORE);
+    return original.hasMode() ? own : own.withMode(shared.mode());
   }
 
   private Optional<Entry> findExisting() throws IOException {

@@ -39,7 +39,8 @@ final class ArchitectureTest {
         .resideInAnyPackage("io.skerry.transfer", "..transfer.store")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("..transfer.local", "..transfer.cluster", "..transfer.linux")
+        .resideInAnyPackage(
+            "..transfer.local", "..transfer.cluster", "..transfer.linux", "..transfer.disk")
         .check(imported);
   }
 

@@ -69,7 +69,7 @@ sealed interface Side {
           throw new NotDirectoryException(argument);
         }
       }
-      return new Operand(path.toString(), name, slash, descriptor(path));
+      return new Operand(LocalStore.textOf(path), name, slash, descriptor(path));
     }
 
     /// Recognizes `/dev/stdin`, `/dev/fd/63` and other links into this process's descriptor table.
@@ -89,12 +89,12 @@ sealed interface Side {
 
     @Override
     public String realPath(String path) throws IOException {
-      return Path.of(path).toRealPath().toString();
+      return LocalStore.textOf(Path.of(path).toRealPath());
     }
 
     @Override
-    public int callerUid() {
-      return LocalStore.currentUid();
+    public int callerUid() throws IOException {
+      return store.currentUid();
     }
   }
 

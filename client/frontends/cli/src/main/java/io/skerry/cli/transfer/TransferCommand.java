@@ -12,6 +12,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.transfer.Transfer;
 import io.skerry.transfer.TransferSettings;
+import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.local.LocalStore;
 import io.skerry.transfer.store.Location;
@@ -22,7 +23,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Mixin;
 
 /// The implementation of put, get and cp.
@@ -75,8 +75,7 @@ abstract class TransferCommand extends Subcommand {
       sources.forEach(source -> parseSource(source).ifPresent(remote::add));
     }
     if (direction != Direction.WITHIN) {
-      // Load the native library while the client starts. A failure recurs on first use.
-      var _ = CompletableFuture.supplyAsync(LocalStore::currentUid);
+      LocalStore.preload(context().processEnvironment());
     }
     Connections connections = new Connections(context());
     ClientConfig config = connections.configFor(remote);
@@ -134,6 +133,11 @@ abstract class TransferCommand extends Subcommand {
       throws IOException {
     Path cache = context().processEnvironment().cacheDirectory().resolve("transfers");
     LocalStore local = new LocalStore(cache, options.resume, context().processEnvironment());
+    if (direction != Direction.WITHIN
+        && !local.hasOwners()
+        && (settings.has(Flag.OWNERS) || settings.has(Flag.NUMERIC_IDS))) {
+      throw CommandException.usage("--owners and --numeric-ids need Linux");
+    }
     Side cluster = new Side.Cluster(new ClusterStore(client), client);
     Side from = direction == Direction.UP ? new Side.Local(local, context(), 0) : cluster;
     Side to = direction == Direction.DOWN ? new Side.Local(local, context(), 1) : cluster;

@@ -63,7 +63,7 @@ public final class DeviceRules {
 
   private void write(List<String> lines) throws IOException {
     if (!trust.isClaimed()) {
-      FolderEndpoint locked = FolderEndpoint.open(folder, "", notice -> {});
+      FolderEndpoint locked = FolderEndpoint.open(folder, trust.backend(), "", notice -> {});
       try (locked) {
         trust.claim();
       }

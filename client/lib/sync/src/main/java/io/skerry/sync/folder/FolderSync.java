@@ -230,7 +230,8 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   private SyncPair openLocked() throws IOException {
     Path directory = folder.resolve(TreePath.STATE_DIRECTORY);
     boolean fresh = Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
-    Endpoint local = own(FolderEndpoint.open(folder, settings.device(), listener::notice));
+    Endpoint local =
+        own(FolderEndpoint.open(folder, trust.backend(), settings.device(), listener::notice));
     readBinding(); // again, under the lock
     if (fresh) {
       unlessBound(() -> deleteTree(directory));
@@ -276,7 +277,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   }
 
   private SyncPair openReadOnly() throws IOException {
-    Endpoint local = own(FolderEndpoint.openReadOnly(folder));
+    Endpoint local = own(FolderEndpoint.openReadOnly(folder, trust.backend()));
     Endpoint remote = binding.isPresent() ? cluster() : cluster().missingAsEmpty();
     SyncState state = binding.isPresent() ? copyState() : SyncState.inMemory();
     resources.push(state);

@@ -8,6 +8,7 @@ import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.config.TrustStore;
 import io.skerry.proto.types.Macs;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,6 +28,11 @@ import java.util.stream.Stream;
 record FolderTrust(Path folder, ProcessEnvironment environment) {
   private static final int RANDOM_BYTES = 16;
   private static final String RECORD = "folder-";
+
+  /// Returns the backend that the user's environment selects for the folder.
+  DiskBackend backend() {
+    return DiskBackend.select(folder, environment);
+  }
 
   /// Refuses a folder whose selected part overlaps the user's own files: it would upload keys, and
   /// other writers could replace the configuration.

@@ -1,6 +1,9 @@
 package io.skerry.sync.folder;
 
 import io.skerry.client.FileStatus;
+import io.skerry.proto.files.PrivateFiles;
+import io.skerry.transfer.disk.FileStat;
+import io.skerry.transfer.disk.PortableFiles;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -8,10 +11,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /// Examines and creates the local directory of a sync.
@@ -31,7 +30,7 @@ final class LocalRoot {
 
   /// Returns the mode for a new directory in the cluster that receives the contents of `folder`.
   static int mode(Path folder) throws IOException {
-    return ((Integer) Files.getAttribute(folder, "unix:mode") & 0777) | 0700;
+    return (FileStat.read(folder).mode() & 0777) | 0700;
   }
 
   /// Creates `folder` and its parents, granting others no more than `source` does.
@@ -40,20 +39,16 @@ final class LocalRoot {
   static void create(Path folder, FileStatus source, Consumer<Path> created) throws IOException {
     // With an ACL, the group bits are a mask and not a grant.
     int mode = source.hasAcl() ? 0700 : source.mode() | 0700;
-    Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-    int bit = 0400;
-    for (PosixFilePermission permission : PosixFilePermission.values()) {
-      if ((mode & bit) != 0) {
-        permissions.add(permission);
-      }
-      bit >>= 1;
-    }
     Path at = existingAncestor(folder);
     for (Path name : at.relativize(folder)) {
       at = at.resolve(name);
       if (!Files.isDirectory(at)) {
-        created.accept(
-            Files.createDirectory(at, PosixFilePermissions.asFileAttribute(permissions)));
+        if (FileStat.isUnix(at)) {
+          Files.createDirectory(at, PortableFiles.creationMode(at, mode));
+        } else {
+          PrivateFiles.createDirectory(at);
+        }
+        created.accept(at);
       }
     }
   }

@@ -7,11 +7,9 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The functions of the 64-bit Linux C library that `java.nio.file` lacks or does not expose
@@ -122,7 +120,7 @@ public final class Libc {
 
   public static native int fcntl(int descriptor, int command, long argument);
 
-  public static native int flock(int descriptor, int operation);
+  public static native int fcntl(int descriptor, int command, long[] argument);
 
   public static native int fstatfs(int descriptor, long[] result);
 
@@ -206,15 +204,5 @@ public final class Libc {
 
   public static byte[] cString(String text) {
     return (text + '\0').getBytes(UTF_8);
-  }
-
-  /// Decodes a range of bytes; empty if they are not valid UTF-8.
-  public static Optional<String> decode(byte[] bytes, int offset, int length) {
-    try {
-      return Optional.of(
-          UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, offset, length)).toString());
-    } catch (CharacterCodingException e) {
-      return Optional.empty();
-    }
   }
 }

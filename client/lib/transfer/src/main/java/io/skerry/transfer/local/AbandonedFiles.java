@@ -1,6 +1,5 @@
 package io.skerry.transfer.local;
 
-import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -26,12 +25,14 @@ final class AbandonedFiles {
   private static final int REMEMBERED_DIRECTORIES = 4096;
   private static final Duration RETENTION = Duration.ofDays(1);
 
+  private final LocalDisk disk;
   private final Path cache;
 
   /// The unfinished files of recently used directories, so that each is listed only once.
   private final Map<Path, List<PartialName>> listed = new LinkedHashMap<>(16, 0.75f, true);
 
-  AbandonedFiles(Path cache) {
+  AbandonedFiles(LocalDisk disk, Path cache) {
+    this.disk = disk;
     this.cache = cache;
   }
 
@@ -69,9 +70,9 @@ final class AbandonedFiles {
   }
 
   /// Returns whether a file belongs to this user and no running transfer holds its lock.
-  private static boolean isAbandoned(Path file) throws IOException {
-    LocalEntry entry = LocalEntry.of(file.toString());
-    if (entry.uid() != Libc.geteuid() || PartialFile.isOpen(file)) {
+  private boolean isAbandoned(Path file) throws IOException {
+    LocalEntry entry = LocalEntry.of(disk, file);
+    if (entry.uid() != disk.userId() || PartialFile.isOpen(file)) {
       return false;
     }
     if (!entry.isRegular()) {

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// Reads a local file and locates its holes.
@@ -27,9 +26,9 @@ final class LocalContent implements Content {
 
   LocalContent(LocalEntry entry) throws IOException {
     this.entry = entry;
-    channel =
-        FileChannel.open(Path.of(entry.path()), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
-    descriptor = entry.mayHaveHoles() ? Libc.open(cString(entry.path()), O_NONBLOCK_CLOEXEC) : -1;
+    channel = FileChannel.open(entry.file(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    descriptor =
+        entry.status().mayHaveHoles() ? Libc.open(cString(entry.path()), O_NONBLOCK_CLOEXEC) : -1;
   }
 
   @Override
@@ -74,11 +73,11 @@ final class LocalContent implements Content {
 
   @Override
   public void verifyUnchanged() throws IOException {
-    LocalEntry now = LocalEntry.of(entry.path());
+    LocalEntry now = entry.reread();
     if (now.id().inode() != entry.id().inode()
         || now.size() != entry.size()
         || !now.mtime().equals(entry.mtime())
-        || (!now.ctime().equals(entry.ctime()) && now.links() == entry.links())) {
+        || (!now.status().ctime().equals(entry.status().ctime()) && now.links() == entry.links())) {
       throw new FileSystemException(entry.path(), null, "changed while it was read; not copied");
     }
   }

@@ -1,34 +1,40 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.linux.Libc.cString;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.transfer.disk.DiskBackend;
+import io.skerry.transfer.disk.FileNames;
+import io.skerry.transfer.disk.FileStat;
+import io.skerry.transfer.disk.PortableFiles;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.FileId;
 import io.skerry.transfer.store.Losses;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A local file, described by its `struct statx`.
+/// A local file, as it was when it was looked up.
 final class LocalEntry implements Entry {
   /// The `S_IFMT` bits of each file type.
   static final Map<FileType, Integer> TYPE_BITS =
@@ -48,33 +54,23 @@ final class LocalEntry implements Entry {
           FileType.SOCKET,
           0140000);
 
-  private static final int STATX_BYTES = 256;
-  private static final int STATX_ALL = 0xfff;
-  private static final int PATH_MAX = 4096;
+  /// The types of disks on which all files have the same mode. FUSE drivers for exFAT and NTFS have
+  /// the last one.
+  private static final Set<String> WITHOUT_MODES = Set.of("vfat", "msdos", "exfat", "fuseblk");
 
-  // Field offsets, which are the same on all architectures.
-  private static final int NLINK = 16;
-  private static final int UID = 20;
-  private static final int GID = 24;
-  private static final int MODE = 28;
-  private static final int INODE = 32;
-  private static final int SIZE = 40;
-  private static final int BLOCKS = 48;
-  private static final int ATIME = 64;
-  private static final int BTIME = 80;
-  private static final int CTIME = 96;
-  private static final int MTIME = 112;
-  private static final int RDEV = 128;
-  private static final int DEV = 136;
+  /// Whether each device has modes. Asking the system takes milliseconds.
+  private static final Map<Long, Boolean> HAS_MODES = new ConcurrentHashMap<>();
 
-  private final String path;
-  private final ByteBuffer statx;
+  private final LocalDisk disk;
+  private final Path file;
+  private final FileStat status;
   private final FileType type;
 
-  private LocalEntry(String path, byte[] fields) {
-    this.path = path;
-    this.statx = ByteBuffer.wrap(fields).order(ByteOrder.nativeOrder());
-    this.type = typeOf(statx.getShort(MODE) & 0170000);
+  LocalEntry(LocalDisk disk, Path file, FileStat status) {
+    this.disk = disk;
+    this.file = file;
+    this.status = status;
+    this.type = typeOf(status.mode() & FileStat.TYPE);
   }
 
   private static FileType typeOf(int bits) {
@@ -86,27 +82,31 @@ final class LocalEntry implements Entry {
     return FileType.SOCKET; // an anonymous inode, such as an eventfd
   }
 
-  static LocalEntry of(String path) throws IOException {
-    return find(path, Libc.AT_SYMLINK_NOFOLLOW).orElseThrow(() -> new NoSuchFileException(path));
+  static LocalEntry of(LocalDisk disk, Path file) throws IOException {
+    return find(disk, file, /* follow= */ false)
+        .orElseThrow(() -> new NoSuchFileException(LocalStore.textOf(file)));
   }
 
-  static Optional<LocalEntry> find(String path, int flags) throws IOException {
-    byte[] fields = new byte[STATX_BYTES];
-    int result = Libc.statx(Libc.AT_FDCWD, cString(path), flags, STATX_ALL, fields);
-    if (result < 0 && Libc.errno() == Libc.ENOENT) {
-      return Optional.empty();
-    }
-    Libc.check(result, path);
-    return Optional.of(new LocalEntry(path, fields));
+  static Optional<LocalEntry> find(LocalDisk disk, Path file, boolean follow) throws IOException {
+    return disk.find(file, follow).map(status -> new LocalEntry(disk, file, status));
   }
 
-  LocalEntry renamed(String newPath) {
-    return new LocalEntry(newPath, statx.array());
+  /// Returns the current state of the entry at this path.
+  LocalEntry reread() throws IOException {
+    return of(disk, file);
+  }
+
+  Path file() {
+    return file;
+  }
+
+  FileStat status() {
+    return status;
   }
 
   @Override
   public String path() {
-    return path;
+    return LocalStore.textOf(file);
   }
 
   @Override
@@ -114,84 +114,92 @@ final class LocalEntry implements Entry {
     return type;
   }
 
+  /// Without inodes, the path stands for the file.
   @Override
   public FileId id() {
-    return new FileId(Long.toHexString(statx.getLong(DEV)), statx.getLong(INODE));
+    return new FileId(
+        Long.toHexString(status.device()),
+        status.isUnix()
+            ? status.inode()
+            : UUID.nameUUIDFromBytes(path().getBytes(UTF_8)).getLeastSignificantBits());
   }
 
   @Override
   public int mode() {
-    return statx.getShort(MODE) & 07777;
+    return status.mode() & (hasMode() ? 07777 : FileStat.usualMode(isDirectory()));
+  }
+
+  @Override
+  public boolean hasMode() {
+    return status.isUnix() && HAS_MODES.computeIfAbsent(status.device(), device -> storesModes());
+  }
+
+  private boolean storesModes() {
+    try {
+      Path inside = isDirectory() ? file : file.resolveSibling(".");
+      return !WITHOUT_MODES.contains(Files.getFileStore(inside).type());
+    } catch (IOException e) {
+      return true; // no mount table, as in a chroot
+    }
   }
 
   @Override
   public int uid() {
-    return statx.getInt(UID);
+    return status.uid();
   }
 
   @Override
   public long size() {
-    return statx.getLong(SIZE);
+    return status.size();
   }
 
   @Override
   public int links() {
-    return statx.getInt(NLINK);
+    return status.links();
   }
 
   @Override
   public Instant mtime() {
-    return time(MTIME);
-  }
-
-  Instant ctime() {
-    return time(CTIME);
+    return status.mtime();
   }
 
   @Override
   public long device() {
-    return (long) statx.getInt(RDEV) << 32 | statx.getInt(RDEV + 4);
-  }
-
-  boolean mayHaveHoles() {
-    return statx.getLong(BLOCKS) * 512 < size();
+    return status.special();
   }
 
   @Override
   public String version() {
-    return permanentId() + '/' + size() + '/' + mtime() + '/' + ctime();
+    return permanentId() + '/' + size() + '/' + mtime() + '/' + status.ctime();
   }
 
   @Override
   public String permanentId() {
-    return statx.getLong(INODE) + "/" + time(BTIME);
-  }
-
-  private Instant time(int field) {
-    long limit = Instant.MAX.getEpochSecond() / 2;
-    long seconds = Math.max(-limit, Math.min(limit, statx.getLong(field)));
-    return Instant.ofEpochSecond(seconds, statx.getInt(field + Long.BYTES));
+    // Where Java has no creation time, it reports the mtime.
+    boolean known = disk.backend() == DiskBackend.LINUX || !status.isUnix();
+    return id().inode() + "/" + (known ? status.btime() : "");
   }
 
   @Override
   public String linkTarget() throws IOException {
-    byte[] text = new byte[PATH_MAX];
-    long length = Libc.check(Libc.readlink(cString(path), text, text.length), path);
-    return Libc.decode(text, 0, (int) length)
-        .orElseThrow(() -> new FileSystemException(path, null, "link target is not valid UTF-8"));
+    return disk.readLink(file)
+        .orElseThrow(() -> new FileSystemException(path(), null, "link target is not valid UTF-8"));
   }
 
   @Override
   public EntryAttributes attributes(Losses omitted) throws IOException {
-    Map<String, byte[]> xattrs = LocalAttributes.readXattrs(path, omitted);
+    if (isDevice() && disk.backend() == DiskBackend.PORTABLE) {
+      throw new FileSystemException(path(), null, "copying a device requires Linux");
+    }
+    Map<String, byte[]> xattrs = disk.readXattrs(file, status, omitted);
     List<AclEntry> acl = decodeAcl(xattrs.remove(PosixAcl.ACCESS));
     List<AclEntry> defaults = decodeAcl(xattrs.remove(PosixAcl.DEFAULT));
     return new EntryAttributes(
         mode(),
-        Optional.of(time(ATIME)),
+        Optional.of(status.atime()),
         Optional.of(mtime()),
         Optional.of(Integer.toUnsignedString(uid())),
-        Optional.of(Integer.toUnsignedString(statx.getInt(GID))),
+        Optional.of(Integer.toUnsignedString(status.gid())),
         xattrs,
         acl,
         defaults,
@@ -203,7 +211,7 @@ final class LocalEntry implements Entry {
     return value == null
         ? List.of()
         : PosixAcl.decode(value)
-            .orElseThrow(() -> new FileSystemException(path, null, "malformed ACL"));
+            .orElseThrow(() -> new FileSystemException(path(), null, "malformed ACL"));
   }
 
   @Override
@@ -214,7 +222,9 @@ final class LocalEntry implements Entry {
   @Override
   @SuppressWarnings("StreamResourceLeak") // closed with the listing
   public Listing list() throws IOException {
-    DirectoryStream<Path> stream = Files.newDirectoryStream(Path.of(path));
+    DirectoryStream<Path> stream =
+        Files.newDirectoryStream(
+            file, it -> !disk.backend().ignoredNames().contains(String.valueOf(it.getFileName())));
     Iterator<Path> children = stream.iterator();
     return new Listing() {
       @Override
@@ -233,15 +243,26 @@ final class LocalEntry implements Entry {
     };
   }
 
-  private Child child(Path file) {
-    String name = String.valueOf(file.getFileName());
+  private Child child(Path entry) {
+    String name = String.valueOf(entry.getFileName());
     return new Child(
-        name,
+        FileNames.isComposed(name) ? name : composed(entry, name),
         () -> {
-          if (name.indexOf('\uFFFD') >= 0 && !file.resolveSibling(name).equals(file)) {
-            throw new FileSystemException(file.toString(), null, "file name is not valid UTF-8");
+          if (!PortableFiles.isDecodable(entry)) {
+            throw new FileSystemException(entry.toString(), null, "file name is not valid UTF-8");
           }
-          return of(file.toString());
+          return of(disk, disk.path(LocalStore.textOf(entry)));
         });
+  }
+
+  /// Returns the composed form of a name if that leads to the same entry, as on macOS.
+  private String composed(Path entry, String name) {
+    String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
+    try {
+      LocalEntry other = of(disk, entry.resolveSibling(composed));
+      return other.id().equals(of(disk, entry).id()) ? composed : name;
+    } catch (IOException | InvalidPathException e) {
+      return name;
+    }
   }
 }

@@ -1,13 +1,14 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.linux.Libc.cString;
-
 import io.skerry.client.Umask;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.config.TrustStore;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.transfer.disk.DiskBackend;
+import io.skerry.transfer.disk.FileNames;
+import io.skerry.transfer.disk.FileStat;
+import io.skerry.transfer.disk.PathDirectory;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
@@ -25,19 +26,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/// The file system of this machine. Requires 64-bit Linux and a UTF-8 locale. Thread-safe.
+/// The file system of this machine. Requires a UTF-8 locale. Thread-safe.
 ///
 /// An entry gets its name atomically once it is complete. Like `cp`, the store does not wait for it
 /// to reach the disk.
 public final class LocalStore implements Store, Closeable {
-  private static final int RENAME_NOREPLACE = 1;
-
+  private final LocalDisk disk;
   private final ProtectedPaths protectedPaths;
   private final AbandonedFiles abandoned;
   private final boolean keepBesideTarget;
@@ -50,35 +52,76 @@ public final class LocalStore implements Store, Closeable {
 
   /// Creates a store.
   ///
-  /// @param cache directory that keeps suspended files for a day; created on demand
+  /// @param cache directory that keeps suspended files for a day; created on demand. All paths of
+  ///   the store belong to its `FileSystem`.
   /// @param keepBesideTarget whether a suspended file that cannot be moved to the cache stays in
   ///   the target's directory under a hidden name, instead of being deleted
-  /// @param user locates the user's configuration and state, which the store does not write to
+  /// @param user locates the user's configuration and state, which the store does not write to, and
+  ///   can select the portable backend with `SKERRY_PORTABLE=1`
   public LocalStore(Path cache, boolean keepBesideTarget, ProcessEnvironment user)
       throws IOException {
     this.protectedPaths = ProtectedPaths.of(user);
-    this.abandoned = new AbandonedFiles(cache);
+    this.disk =
+        DiskBackend.select(cache, user) == DiskBackend.LINUX
+            ? new LinuxDisk()
+            : new PortableDisk(cache.getFileSystem());
+    this.abandoned = new AbandonedFiles(disk, cache);
     this.keepBesideTarget = keepBesideTarget;
   }
 
+  /// Starts to load the native library that a store will need. A failure recurs on first use.
+  public static void preload(ProcessEnvironment user) {
+    if (DiskBackend.select(user.directory(), user) == DiskBackend.LINUX) {
+      var unused = CompletableFuture.supplyAsync(() -> new LinuxDisk().userId());
+    }
+  }
+
   /// Returns the effective user ID of this process, as an unsigned value.
-  public static int currentUid() {
-    return Libc.geteuid();
+  public int currentUid() throws IOException {
+    return disk.userId();
+  }
+
+  /// Returns whether the store knows the accounts of this machine, so that it can copy owners.
+  public boolean hasOwners() {
+    return disk.backend() == DiskBackend.LINUX;
+  }
+
+  /// Returns a path in the form that the store expects, with slashes between its names.
+  public static String textOf(Path path) {
+    return path.toString().replace(path.getFileSystem().getSeparator(), "/");
+  }
+
+  LocalDisk disk() {
+    return disk;
   }
 
   @Override
   public Optional<Entry> find(Location location) throws IOException {
-    return LocalEntry.find(location.path(), Libc.AT_SYMLINK_NOFOLLOW).map(entry -> entry);
+    Path path = disk.path(location.path());
+    Optional<LocalEntry> found = LocalEntry.find(disk, path, /* follow= */ false);
+    if (found.isPresent() && location.parentInode() != 0) { // The user has not typed this name.
+      requireExact(path);
+    }
+    return found.map(entry -> entry);
+  }
+
+  /// Keeps two sources whose names a disk treats as equal from being merged or overwritten.
+  private static void requireExact(Path existing) throws IOException {
+    Path parent = existing.getParent();
+    String name = String.valueOf(existing.getFileName());
+    if (parent != null && !FileNames.isExact(new PathDirectory(parent), name)) {
+      throw new FileSystemException(textOf(existing), null, FileNames.COLLISION);
+    }
   }
 
   @Override
   public Optional<Entry> resolve(String path) throws IOException {
-    return LocalEntry.find(path, 0).map(entry -> entry);
+    return LocalEntry.find(disk, disk.path(path), /* follow= */ true).map(entry -> entry);
   }
 
   @Override
   public boolean admits(Location target, boolean directory) throws IOException {
-    Path path = Path.of(target.path());
+    Path path = disk.path(target.path());
     if (protectedPaths.refuses(path, directory)) {
       throw new FileSystemException(
           target.path(), null, "reserved for Skerry's own files; download to another directory");
@@ -113,59 +156,54 @@ public final class LocalStore implements Store, Closeable {
 
   private Entry create(Creation creation, Losses losses) throws IOException {
     requireOpen();
-    String path = creation.target().path();
     if (creation.body() instanceof Creation.Regular regular) {
       try (PendingFile file = begin(creation.target(), "", false)) {
         file.write(regular.data().array(), regular.data().limit());
         return file.publish(creation.attributes(), creation.replace(), losses);
       }
     }
+    Path target = disk.path(creation.target().path());
     if (creation.body() instanceof Creation.Directory) {
-      Libc.check(Libc.mkdir(cString(path), 0700), path);
-      return LocalEntry.of(path);
+      disk.makeDirectory(target);
+      return LocalEntry.of(disk, target);
     }
-    Path target = Path.of(path);
     Path temporary =
         target.resolveSibling(abandoned.claim(target, PartialName.of(target, ""), false).text());
     try {
-      createNode(temporary.toString(), creation, losses);
+      createNode(temporary, creation, losses);
       rename(temporary, target, creation.replace());
     } finally {
       Files.deleteIfExists(temporary);
     }
-    return LocalEntry.of(path);
+    return LocalEntry.of(disk, target);
   }
 
-  private static void createNode(String path, Creation creation, Losses losses) throws IOException {
-    LocalAttributes attributes = new LocalAttributes(path, creation.target().path(), losses);
+  private void createNode(Path path, Creation creation, Losses losses) throws IOException {
+    LocalAttributes attributes = new LocalAttributes(disk, path, creation.target().path(), losses);
     if (creation.body() instanceof Creation.SymbolicLink link) {
-      Libc.check(Libc.symlink(cString(link.text()), cString(path)), path);
+      disk.makeSymbolicLink(path, link.text());
       attributes.apply(FileType.SYMBOLIC_LINK, creation.attributes());
     } else if (creation.body() instanceof Creation.Special special) {
-      int mode = LocalEntry.TYPE_BITS.getOrDefault(special.type(), 0) | 0600;
-      long device = special.device();
-      Libc.check(Libc.mknod(cString(path), mode, device >>> 32, device & 0xffffffffL), path);
+      disk.makeSpecial(path, special);
       attributes.apply(special.type(), creation.attributes());
     } else if (creation.body() instanceof Creation.HardLink link) {
-      Libc.check(Libc.link(cString(link.path()), cString(path)), path);
-      if (LocalEntry.of(path).id().inode() != link.inode()) {
-        throw new FileSystemException(path, null, link.path() + " was replaced");
+      disk.makeHardLink(path, disk.path(link.path()));
+      FileStat created = LocalEntry.of(disk, path).status();
+      if (created.isUnix() && created.inode() != link.inode()) {
+        throw new FileSystemException(path.toString(), null, link.path() + " was replaced");
       }
     }
   }
 
-  static void rename(Path from, Path to, boolean replace) throws IOException {
-    int result =
-        Libc.renameat2(
-            Libc.AT_FDCWD,
-            cString(from.toString()),
-            Libc.AT_FDCWD,
-            cString(to.toString()),
-            replace ? 0 : RENAME_NOREPLACE);
-    if (result < 0 && !replace && Libc.errno() == Libc.EINVAL) {
-      Files.move(from, to); // NFS lacks the flag, so check and rename in two steps
-    } else {
-      Libc.check(result, to.toString());
+  void rename(Path from, Path to, boolean replace) throws IOException {
+    try {
+      disk.rename(from, to, /* replace= */ false);
+    } catch (FileAlreadyExistsException e) {
+      requireExact(to);
+      if (!replace) {
+        throw e;
+      }
+      disk.rename(from, to, /* replace= */ true);
     }
   }
 
@@ -174,7 +212,8 @@ public final class LocalStore implements Store, Closeable {
     for (Update update : updates) {
       String path = update.entry().path();
       try {
-        new LocalAttributes(path, path, losses).apply(update.entry().type(), update.attributes());
+        new LocalAttributes(disk, disk.path(path), path, losses)
+            .apply(update.entry().type(), update.attributes());
       } catch (IOException e) {
         losses.report(path + ": cannot preserve attributes: no longer accessible");
       }
@@ -183,7 +222,7 @@ public final class LocalStore implements Store, Closeable {
 
   @Override
   public PendingFile begin(Location location, String tag, boolean resume) throws IOException {
-    Path target = Path.of(location.path());
+    Path target = disk.path(location.path());
     closing.readLock().lock();
     try {
       requireOpen();
@@ -225,12 +264,12 @@ public final class LocalStore implements Store, Closeable {
 
   @Override
   public Accounts users() {
-    return LocalAccounts.USERS;
+    return disk.users();
   }
 
   @Override
   public Accounts groups() {
-    return LocalAccounts.GROUPS;
+    return disk.groups();
   }
 
   /// Suspends all unfinished files and refuses new ones. May be called during a transfer.
@@ -257,11 +296,16 @@ public final class LocalStore implements Store, Closeable {
     } else if (cause instanceof FileAlreadyExistsException) {
       result = new FileAlreadyExistsException(path);
     } else {
-      String reason =
-          cause instanceof FileSystemException known ? known.getReason() : cause.getMessage();
-      result = new FileSystemException(path, null, reason == null ? cause.toString() : reason);
+      result = new FileSystemException(path, null, reasonOf(cause));
     }
     result.initCause(cause);
     return result;
+  }
+
+  static String reasonOf(IOException cause) {
+    String reason =
+        cause instanceof FileSystemException known ? known.getReason() : cause.getMessage();
+    return Objects.requireNonNullElse(
+        reason, cause instanceof AccessDeniedException ? "Permission denied" : cause.toString());
   }
 }

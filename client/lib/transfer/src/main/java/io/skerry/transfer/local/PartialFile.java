@@ -2,6 +2,8 @@ package io.skerry.transfer.local;
 
 import io.skerry.client.EntryAttributes;
 import io.skerry.proto.types.FileType;
+import io.skerry.transfer.disk.FileStat;
+import io.skerry.transfer.disk.PortableFiles;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.PendingFile;
@@ -14,10 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,8 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /// file records a length and a checksum, which reveal damage such as that of a power failure.
 final class PartialFile implements PendingFile {
   private static final long CHECKPOINT_BYTES = 8 << 20;
-  private static final Set<PosixFilePermission> PRIVATE =
-      PosixFilePermissions.fromString("rw-------");
 
   /// The attempts of this process. Probing their locks would release them.
   private static final Set<String> OPEN = ConcurrentHashMap.newKeySet();
@@ -54,7 +51,7 @@ final class PartialFile implements PendingFile {
         FileChannel.open(
             path(),
             Set.of(creation, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PRIVATE));
+            PortableFiles.creationMode(target, 0600));
     try {
       channel.truncate(position);
     } catch (IOException e) {
@@ -79,7 +76,7 @@ final class PartialFile implements PendingFile {
 
   private PrefixChecksum verifiedPrefix() throws IOException {
     if (name.length() > 0) {
-      PrefixChecksum found = PrefixChecksum.of(LocalEntry.of(path().toString()), name.length());
+      PrefixChecksum found = PrefixChecksum.of(LocalEntry.of(store.disk(), path()), name.length());
       if (found.value().equals(name.checksum())) {
         return found;
       }
@@ -110,7 +107,7 @@ final class PartialFile implements PendingFile {
 
   private void checkpoint(PrefixChecksum written) throws IOException {
     PartialName next = name.withCheckpoint(written.length(), written.value());
-    Files.move(path(), target.resolveSibling(next.text()), StandardCopyOption.ATOMIC_MOVE);
+    PortableFiles.rename(path(), target.resolveSibling(next.text()));
     name = next;
   }
 
@@ -137,12 +134,12 @@ final class PartialFile implements PendingFile {
       }
       // A network file system reports write errors only now.
       channel.close();
-      LocalEntry entry =
-          new LocalAttributes(path().toString(), target.toString(), losses)
+      FileStat status =
+          new LocalAttributes(store.disk(), path(), target.toString(), losses)
               .apply(FileType.REGULAR, attributes);
-      LocalStore.rename(path(), target, replace);
+      store.rename(path(), target, replace);
       finish();
-      return entry.renamed(target.toString());
+      return new LocalEntry(store.disk(), target, status);
     } catch (IOException e) {
       throw LocalStore.withPath(target.toString(), e);
     }

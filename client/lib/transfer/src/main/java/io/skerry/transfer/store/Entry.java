@@ -20,6 +20,11 @@ public interface Entry {
   /// Returns the permission bits, within 07777.
   int mode();
 
+  /// Returns false if the disk has no modes, so that [#mode] is only a default.
+  default boolean hasMode() {
+    return true;
+  }
+
   /// Returns the owner's ID, as an unsigned value.
   int uid();
 

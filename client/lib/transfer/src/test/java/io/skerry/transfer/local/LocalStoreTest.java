@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.transfer.disk.DiskBackend;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.PendingFile;
@@ -19,13 +20,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(strings = {"0", "1"})
 final class LocalStoreTest extends StoreContract {
+  private final String portable;
   private final Path home;
   private final Path directory;
   private LocalStore store;
 
-  LocalStoreTest(@TempDir Path home) throws IOException {
+  LocalStoreTest(String portable, @TempDir Path home) throws IOException {
+    this.portable = portable;
     this.home = home;
     directory = Files.createDirectory(home.resolve("files"));
     store = open();
@@ -43,7 +50,9 @@ final class LocalStoreTest extends StoreContract {
 
   private LocalStore open() throws IOException {
     return new LocalStore(
-        home.resolve("cache"), false, new ProcessEnvironment(Map.of(), home, home));
+        home.resolve("cache"),
+        false,
+        new ProcessEnvironment(Map.of(DiskBackend.VARIABLE, portable), home, home));
   }
 
   @Override

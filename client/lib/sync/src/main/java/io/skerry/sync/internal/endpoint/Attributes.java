@@ -6,7 +6,7 @@ import java.util.Map;
 /// The synchronized attributes of an entry. An endpoint may store less than it is given, because
 /// changes are detected against what that endpoint last reported.
 ///
-/// @param mode permission bits, and possibly [#ACL]; 0 for a symbolic link
+/// @param mode permission bits, and possibly [#ACL] or [#NO_MODE]; 0 for a symbolic link
 /// @param mtime modification time of a file in nanoseconds since 1970; 0 for other types. It is
 ///   copied, but never decides a conflict.
 /// @param extended an encoded [PosixMetadata]; empty if the endpoint does not carry owners
@@ -18,6 +18,10 @@ public record Attributes(int mode, long mtime, String extended) {
   /// then be the mask. Endpoints report this flag, and ignore it in a change.
   public static final int ACL = 1 << 16;
 
+  /// Marks the mode of an entry on a disk that stores none. It applies to a new copy of the entry,
+  /// and says nothing about an existing one. Endpoints ignore this flag in a change.
+  public static final int NO_MODE = 1 << 17;
+
   /// Returns a request for a new inode that only the user can access, whatever default ACL applies.
   /// It does not take over an existing file's owner or ACL.
   public Attributes asPrivate() {
@@ -28,6 +32,11 @@ public record Attributes(int mode, long mtime, String extended) {
   /// Returns whether the mode includes [#ACL].
   public boolean hasAcl() {
     return (mode & ACL) != 0;
+  }
+
+  /// Returns whether the mode lacks [#NO_MODE].
+  public boolean hasMode() {
+    return (mode & NO_MODE) == 0;
   }
 
   /// Returns these attributes with the changes from `before` to `after` applied.

@@ -58,6 +58,11 @@ public interface Endpoint extends Closeable {
   /// Returns whether content is cheap to read and layouts are those of [Chunker].
   boolean isHashing();
 
+  /// Returns whether the tree can hold symbolic links. If not, those of the other side are ignored.
+  default boolean storesLinks() {
+    return true;
+  }
+
   /// Returns hints for all changes between `cursor` and this call, including the engine's own. Does
   /// not wait for new changes.
   ///

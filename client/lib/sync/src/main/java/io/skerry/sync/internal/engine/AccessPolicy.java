@@ -314,10 +314,11 @@ final class AccessPolicy {
     return all.withMode(special | (bits & 0777));
   }
 
-  /// Limits a mode to what the source grants, unless an ACL explains the difference.
+  /// Limits a mode to what the source grants, unless an ACL or a disk without modes explains the
+  /// difference.
   private int withinSource(Step step, int mode) throws IOException {
     int source = step.source().attributes().mode();
-    return ((source | mode) & Attributes.ACL) != 0
+    return ((source | mode) & (Attributes.ACL | Attributes.NO_MODE)) != 0
             || !defaults(TreePath.parent(step.path())).isEmpty()
         ? mode
         : mode & (source | Modes.OWNER);
@@ -431,6 +432,7 @@ final class AccessPolicy {
     // A local copy of a file with an ACL is often more private, and the mask is not a grant.
     int compared = (mode & Attributes.ACL) != 0 ? 0 : READ;
     if (step.kind() == Step.Kind.COPY
+        && ((mode | source) & Attributes.NO_MODE) == 0
         && Modes.restricts(mode & compared, source & ~hidden(step))
         && !isShared(step.item())) {
       boolean up = step.target() == Side.REMOTE;

@@ -209,6 +209,10 @@ final class Scanner {
       if (selection.excludes(path, observed.isAbsent() ? agreed : observed)) {
         return Entry.ignored("");
       }
+      if ((observed.isAbsent() ? agreed : observed).type() == Entry.Type.LINK
+          && !pair.local().storesLinks()) {
+        return Entry.ignored("skipped, because this disk cannot store symbolic links");
+      }
       observer.observe(path, observed);
       return tracker.unsettled().getOrDefault(path, observed);
     } catch (IOException e) {

@@ -10,7 +10,8 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.sync.internal.folder.DiskException.Kind;
+import io.skerry.transfer.disk.FileNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ final class ChangeBatch {
     this.tree = tree;
     this.trash = trash;
     this.changed = changed;
-    this.staged = new FlushSet(tree.root());
+    this.staged = tree.root().newFlushSet();
   }
 
   List<Outcome> apply(List<Operation> operations) {
@@ -155,7 +156,7 @@ final class ChangeBatch {
   /// Reports an error under the user's path instead of a staged name.
   private static Outcome failure(String path, IOException cause) {
     return new Outcome.Failed(
-        cause instanceof ErrnoException error
+        cause instanceof DiskException error
             ? new EntryException(path, error.getReason(), cause)
             : cause);
   }
@@ -167,7 +168,7 @@ final class ChangeBatch {
     Entry entry = applied.entry();
     byte[] bytes = written.get(slot);
     try (Descriptor parent = tree.openParent(path)) {
-      Statx status = parent.status(TreePath.name(path));
+      Stat status = parent.status(TreePath.name(path));
       if (status.isCoarse() && status.isRacy()) {
         return entry.withoutStamp();
       }
@@ -264,23 +265,21 @@ final class ChangeBatch {
   private static IOException taken(Descriptor parent, String name) throws IOException {
     return FileNames.isExact(parent, name)
         ? new StaleEntryException(parent.pathOf(name))
-        : new IOException(
-            parent.pathOf(name)
-                + ": this disk does not distinguish the name from an existing one; rename one of"
-                + " them");
+        : new EntryException(parent.pathOf(name), FileNames.COLLISION);
   }
 
   private void checkStorable(String path) throws IOException {
     String name = TreePath.name(path);
-    if (FileNames.mayBeAltered(name)
-        && tree.root().status(STATE_DIRECTORY.toUpperCase(Locale.ROOT)).exists()) {
+    if (!FileNames.isComposed(name)
+        || (FileNames.mayBeAltered(name)
+            && tree.root().finds(STATE_DIRECTORY.toUpperCase(Locale.ROOT)))) {
       LocalTrash.Batch probe = trash.begin();
       try {
         probe.directory().create(name).close();
         if (!probe.directory().names().contains(name)) {
           throw unstorable(path);
         }
-      } catch (ErrnoException e) {
+      } catch (DiskException e) {
         throw creationFailure(path, e);
       } finally {
         trash.finish(probe, Set.of());
@@ -289,12 +288,12 @@ final class ChangeBatch {
   }
 
   private static IOException unstorable(String path) {
-    return new EntryException(path, "this disk cannot store the name; rename it");
+    return new EntryException(path, FileNames.UNSTORABLE);
   }
 
-  private IOException creationFailure(String path, ErrnoException cause) throws IOException {
+  private IOException creationFailure(String path, DiskException cause) throws IOException {
     tree.openParent(path).close(); // Stale if the directory has just been removed.
-    return cause.is(Libc.ENOENT, Libc.EINVAL, Libc.EILSEQ) ? unstorable(path) : cause;
+    return cause.is(Kind.NOT_FOUND, Kind.UNSUPPORTED) ? unstorable(path) : cause;
   }
 
   private <T> T modify(DiskCall<T> change, Descriptor... directories) throws IOException {
@@ -310,7 +309,7 @@ final class ChangeBatch {
       try (Descriptor file = directory.open(name)) {
         file.setMtime(attributes.mtime());
         // A file that its owner cannot read could be neither checked nor replaced later.
-        int mode = attributes.mode() | (Libc.geteuid() == 0 ? 0 : 0400);
+        int mode = attributes.mode() | (parent.userId() == 0 ? 0 : 0400);
         if (target.expected().isFile()) {
           try (FileSource old = FileSource.open(parent, target.name(), target.expected())) {
             FileAccess.copy(old.file(), file, mode);
@@ -319,7 +318,7 @@ final class ChangeBatch {
           FileAccess.inherit(parent, file, mode);
         }
         staged.add(file);
-        return prepareInstall(target, file.status().toFile(), layout);
+        return prepareInstall(target, tree.toFile(file.status()), layout);
       }
     } catch (IOException e) {
       directory.remove(name); // Frees the space for the other operations.
@@ -334,9 +333,9 @@ final class ChangeBatch {
     Descriptor directory = batch().directory();
     try {
       trash.withSpace(DiskCall.of(() -> directory.makeLink(target.stagedName(), text)));
-    } catch (ErrnoException e) {
-      throw e.isUnsupported() || e.is(Libc.EPERM)
-          ? new EntryException(target.path(), "this disk cannot store symbolic links", e)
+    } catch (DiskException e) {
+      throw e.is(Kind.UNSUPPORTED, Kind.NOT_PERMITTED)
+          ? new EntryException(target.path(), "this disk cannot store the symbolic link", e)
           : e;
     }
     staged.add(directory);
@@ -358,7 +357,7 @@ final class ChangeBatch {
       if (!entry.isFile()) {
         return new Outcome.Applied(entry, layout);
       }
-      Entry now = parent.status(target.name()).toFile();
+      Entry now = tree.toFile(parent.status(target.name()));
       return new Outcome.Applied(
           now.withoutStamp().matches(entry.withoutStamp()) ? now : entry.withoutStamp(), layout);
     };
@@ -396,7 +395,7 @@ final class ChangeBatch {
       boolean exchanged = modify(change, parent);
       displaced.add(target.expected());
       return exchanged;
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw e.isMissing() ? new StaleEntryException(target.path()) : e;
     }
   }
@@ -407,7 +406,7 @@ final class ChangeBatch {
       if (!modify(() -> directory.renameIfAbsent(stagedName, parent, name, true), parent)) {
         throw taken(parent, name);
       }
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw creationFailure(parent.pathOf(name), e);
     }
   }
@@ -424,8 +423,8 @@ final class ChangeBatch {
       check(target, parent);
       try {
         modify(DiskCall.of(() -> parent.removeDirectory(target.name())), parent);
-      } catch (ErrnoException e) {
-        throw e.isMissing() || e.is(Libc.ENOTEMPTY, Libc.EEXIST)
+      } catch (DiskException e) {
+        throw e.isMissing() || e.is(Kind.NOT_EMPTY, Kind.EXISTS)
             ? new StaleEntryException(target.path())
             : e;
       }
@@ -438,8 +437,8 @@ final class ChangeBatch {
     int mode = (requested & 0777) | 0700;
     try {
       modify(DiskCall.of(() -> parent.makeDirectory(target.name(), mode)), parent);
-    } catch (ErrnoException e) {
-      throw e.is(Libc.EEXIST) ? taken(parent, target.name()) : creationFailure(target.path(), e);
+    } catch (DiskException e) {
+      throw e.is(Kind.EXISTS) ? taken(parent, target.name()) : creationFailure(target.path(), e);
     }
     try (Descriptor directory = parent.openDirectory(target.name())) {
       int created = directory.status().mode();
@@ -459,12 +458,12 @@ final class ChangeBatch {
       return new Outcome.Applied(expected, Layout.EMPTY);
     }
     try (Descriptor file = parent.open(target.name())) {
-      Statx status = file.status();
+      Stat status = file.status();
       if (!tree.describe(file, "", status).matches(expected)) {
         throw new StaleEntryException(target.path());
       }
-      if (wanted.mode() != expected.attributes().mode()) {
-        int readable = Libc.geteuid() == 0 ? 0 : 0500;
+      if (expected.attributes().hasMode() && wanted.mode() != expected.attributes().mode()) {
+        int readable = parent.userId() == 0 ? 0 : 0500;
         int retained = status.isDirectory() ? 07000 | readable : readable & 0400;
         file.setMode(
             (status.mode() & retained) | FileAccess.withinMask(file, wanted.mode() & 0777));
@@ -492,6 +491,7 @@ final class ChangeBatch {
       try (Descriptor destination = tree.openParent(to);
           Descriptor moved =
               parent.openDirectory(target.expected().isDirectory() ? target.name() : ".")) {
+        int mode = moved.status().mode();
         if (!modify(
             () -> parent.renameIfAbsent(target.name(), destination, name, false),
             parent,
@@ -502,9 +502,14 @@ final class ChangeBatch {
           }
           respell(target, parent, name, intent);
         }
+        if (target.expected().isDirectory() && (mode & 0200) == 0) {
+          try (Descriptor arrived = destination.openDirectory(name)) {
+            arrived.setMode(mode);
+          }
+        }
         changed.add(destination);
         return DONE;
-      } catch (ErrnoException e) {
+      } catch (DiskException e) {
         check(target, parent);
         throw TreePath.isWithin(to, target.path()) ? e : creationFailure(to, e);
       }
@@ -521,8 +526,8 @@ final class ChangeBatch {
     }
     try {
       modify(DiskCall.of(() -> parent.rename(target.name(), parent, name)), parent);
-    } catch (ErrnoException e) {
-      if (!e.is(Libc.EINVAL, Libc.ENOTEMPTY)) {
+    } catch (DiskException e) {
+      if (!e.is(Kind.UNSUPPORTED, Kind.NOT_EMPTY)) {
         throw e;
       }
     }

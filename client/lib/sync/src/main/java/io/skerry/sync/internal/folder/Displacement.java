@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.sync.internal.folder.DiskException.Kind;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -66,14 +66,14 @@ record Displacement(
 
   /// Returns a string that identifies the type and content of an entry.
   static String content(Descriptor batch, String name) throws IOException {
-    Statx status = batch.status(name);
+    Stat status = batch.status(name);
     if (!status.isFile()) {
       return status.isLink() ? "link" + Digest.of(batch.readLink(name)) : "other";
     }
     try (Descriptor file = batch.open(name)) {
       return file.digest().toString();
-    } catch (ErrnoException e) {
-      if (e.is(Libc.EACCES)) {
+    } catch (DiskException e) {
+      if (e.is(Kind.DENIED)) {
         return "unreadable";
       }
       throw e;
@@ -84,7 +84,7 @@ record Displacement(
   ///
   /// @param rehash whether to hash a small file even if its size and mtime are as expected
   boolean isEdited(Descriptor batch, String name, boolean rehash) throws IOException {
-    Statx status = batch.status(name);
+    Stat status = batch.status(name);
     boolean looksEqual = status.isFile() && status.size() == size && status.mtime() == mtime;
     if (!status.exists()
         || (looksEqual && (!rehash || oldContent.isEmpty() || size > MAX_REHASH_BYTES))) {

@@ -136,14 +136,14 @@ final class FileSink implements Sink {
           checkpoint();
         }
       }
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw discard(e);
     }
   }
 
   /// Ends the transfer after a failed write. Otherwise a file that does not fit keeps the disk
   /// full.
-  private EntryException discard(ErrnoException cause) throws IOException {
+  private EntryException discard(DiskException cause) throws IOException {
     closed = true;
     try (partial) {
       partial.discard();
@@ -177,7 +177,7 @@ final class FileSink implements Sink {
 
   /// Includes a final hole in the file.
   private void extendTo(long size) throws IOException {
-    if (partial.data().status().size() != size) {
+    if (partial.data().size() != size) {
       writer.trash().withSpace(DiskCall.of(() -> partial.data().truncate(size)));
     }
   }
@@ -289,7 +289,7 @@ final class FileSink implements Sink {
       extendTo(position + length);
       partial.data().sync();
       log(records.array());
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw discard(e); // A later flush would not report the error again.
     }
     position += length;

@@ -4,7 +4,6 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
-import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -20,22 +19,19 @@ final class FileSource implements Source {
   }
 
   static FileSource open(Descriptor parent, String name, Entry expected) throws IOException {
-    Statx status = parent.status(name);
-    if (!status.isFile() || !status.toFile().sameVersion(expected)) {
+    Stat status = parent.status(name);
+    if (!status.isVersion(expected)) {
       throw new StaleEntryException(parent.pathOf(name));
     }
     status.awaitStable();
     FileSource source;
     try {
       source = new FileSource(parent.open(name), expected);
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw e.isMissing() ? new StaleEntryException(parent.pathOf(name)) : e;
     }
     try {
-      // A write sets the ctime when it starts. On ext4, Btrfs and tmpfs, this waits for its end.
-      Libc.lseek(source.file.number(), 0, Descriptor.SEEK_DATA);
-      // A write through a memory mapping sets the ctime only if the page was clean.
-      Libc.sync_file_range(source.file.number(), 0, 0, Descriptor.SYNC_FILE_RANGE_WRITE);
+      source.file.settleWrites();
       source.verify();
       return source;
     } catch (IOException e) {
@@ -80,7 +76,7 @@ final class FileSource implements Source {
 
   @Override
   public void verify() throws IOException {
-    if (!file.status().toFile().sameVersion(version)) {
+    if (!file.status().isVersion(version)) {
       throw new StaleEntryException(file.pathOf(""));
     }
   }
@@ -95,7 +91,7 @@ final class FileSource implements Source {
 
   /// Like [#verifyDigest], but accepts a large file by its stamp if that is conclusive.
   void verifyContent() throws IOException {
-    if (version.size() > Displacement.MAX_REHASH_BYTES && hasConclusiveStamp()) {
+    if (version.size() > Displacement.MAX_REHASH_BYTES && file.hasConclusiveStamp()) {
       verify();
     } else {
       verifyDigest();
@@ -105,14 +101,9 @@ final class FileSource implements Source {
   /// The inode's number and birth time and the timestamps in nanoseconds make it unique.
   @Override
   public Optional<String> identity() throws IOException {
-    return hasConclusiveStamp()
+    return file.hasConclusiveStamp()
         ? Optional.of(version.id() + "-" + version.stamp() + "-" + version.size())
         : Optional.empty();
-  }
-
-  /// Returns whether the content cannot have changed without the stamp.
-  private boolean hasConclusiveStamp() throws IOException {
-    return file.recordsEveryWrite() && !file.status().isCoarse() && !file.hasWriter();
   }
 
   @Override

@@ -1,74 +1,20 @@
 package io.skerry.sync.internal.folder;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
-/// Files and directories to be made durable: a few by `fsync`, many by one `syncfs`. Thread-safe.
-final class FlushSet implements AutoCloseable {
-  private static final int MAX_FSYNCS = 8;
-
-  private final Descriptor root;
-  private final Object flushLock = new Object();
-  private final Map<Long, Descriptor> pending = new HashMap<>();
-  private boolean overflowed;
-
-  FlushSet(Descriptor root) {
-    this.root = root;
-  }
-
+/// Files and directories to be made durable. Thread-safe.
+interface FlushSet extends AutoCloseable {
   /// Adds a file after it was changed. The caller may close it.
-  synchronized void add(Descriptor file) throws IOException {
-    if (overflowed) {
-      return;
-    }
-    long id = file.status().id();
-    if (pending.containsKey(id)) {
-      return;
-    }
-    if (pending.size() < MAX_FSYNCS) {
-      pending.put(id, file.duplicate());
-    } else if (root.isRemote()) {
-      file.sync();
-    } else {
-      overflowed = true;
-    }
+  void add(Descriptor file) throws IOException;
+
+  /// Adds a file that another process may have changed without flushing it.
+  default void addObserved(Descriptor file) throws IOException {
+    add(file);
   }
 
   /// Returns when everything added earlier is durable, even if another thread is flushing it.
-  void flush() throws IOException {
-    synchronized (flushLock) {
-      List<Descriptor> files;
-      boolean all;
-      synchronized (this) {
-        files = List.copyOf(pending.values());
-        all = overflowed;
-        pending.clear();
-        overflowed = false;
-      }
-      try {
-        if (all) {
-          root.syncFileSystem();
-        } else {
-          for (Descriptor file : files) {
-            file.sync();
-          }
-        }
-      } catch (IOException e) {
-        synchronized (this) {
-          overflowed = true;
-        }
-        throw e;
-      } finally {
-        files.forEach(Descriptor::close);
-      }
-    }
-  }
+  void flush() throws IOException;
 
   @Override
-  public synchronized void close() {
-    pending.values().forEach(Descriptor::close);
-    pending.clear();
-  }
+  void close();
 }

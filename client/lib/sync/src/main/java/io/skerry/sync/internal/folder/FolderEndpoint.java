@@ -2,7 +2,6 @@ package io.skerry.sync.internal.folder;
 
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
-import com.sun.jna.Platform;
 import io.skerry.client.AclEntry;
 import io.skerry.client.Umask;
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -15,6 +14,7 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A directory on a Linux file system. Thread-safe, but must not be closed during another call.
+/// A directory on a local file system. Thread-safe, but must not be closed during another call.
 ///
 /// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
 /// that is written during or after its replacement returns to the folder as a conflict copy.
@@ -57,6 +57,7 @@ public final class FolderEndpoint implements Endpoint {
       };
 
   private final Path root;
+  private final DiskBackend backend;
   private final Consumer<String> notices;
 
   /// Null if the endpoint is read-only and the root is missing.
@@ -69,10 +70,12 @@ public final class FolderEndpoint implements Endpoint {
 
   private FolderEndpoint(
       Path root,
+      DiskBackend backend,
       @Nullable FolderTree tree,
       @Nullable FolderWriter writer,
       Consumer<String> notices) {
     this.root = root.toAbsolutePath();
+    this.backend = backend;
     this.tree = tree;
     this.writer = writer;
     this.notices = notices;
@@ -85,12 +88,12 @@ public final class FolderEndpoint implements Endpoint {
   /// @throws FolderBusyException if another endpoint has the folder open
   /// @throws IOException if the folder is inside another synced folder, if its state directory
   ///   belongs to another user, or if the superuser opens another user's folder
-  public static FolderEndpoint open(Path root, String device, Consumer<String> notices)
-      throws IOException {
-    FolderTree tree = openTree(root);
+  public static FolderEndpoint open(
+      Path root, DiskBackend backend, String device, Consumer<String> notices) throws IOException {
+    FolderTree tree = openTree(root, backend);
     try {
       return new FolderEndpoint(
-          root, tree, FolderWriter.open(root, tree, device, notices), notices);
+          root, backend, tree, FolderWriter.open(root, tree, device, notices), notices);
     } catch (IOException | RuntimeException e) {
       tree.root().close();
       throw e;
@@ -99,16 +102,13 @@ public final class FolderEndpoint implements Endpoint {
 
   /// Opens a folder without creating or locking anything. All changes fail, and a missing root is
   /// an empty tree.
-  public static FolderEndpoint openReadOnly(Path root) throws IOException {
+  public static FolderEndpoint openReadOnly(Path root, DiskBackend backend) throws IOException {
     return new FolderEndpoint(
-        root, Files.notExists(root) ? null : openTree(root), null, notice -> {});
+        root, backend, Files.notExists(root) ? null : openTree(root, backend), null, notice -> {});
   }
 
-  private static FolderTree openTree(Path root) throws IOException {
-    if (!Platform.isLinux() || !Platform.is64Bit()) {
-      throw new IOException("folder synchronization requires 64-bit Linux");
-    }
-    Descriptor top = Descriptor.openRoot(root);
+  private static FolderTree openTree(Path root, DiskBackend backend) throws IOException {
+    Descriptor top = Descriptor.openRoot(root, backend);
     try {
       for (Path above = root.toRealPath().getParent(); above != null; above = above.getParent()) {
         if (Files.isDirectory(above.resolve(STATE_DIRECTORY))) {
@@ -138,20 +138,27 @@ public final class FolderEndpoint implements Endpoint {
       return "missing";
     }
     tree.forgetChecks();
-    try (Descriptor current = Descriptor.openRoot(root)) {
-      Statx status = current.status();
-      if (!status.isSameInode(tree.root().status())) {
+    try (Descriptor current = Descriptor.openRoot(root, backend)) {
+      Stat status = current.status();
+      if (status.isUnix() && !status.isSameInode(tree.rootStatus())) {
         throw new IOException(root + ": the folder was replaced or its disk was disconnected");
       }
+      Stat lock = current.status(TreePath.child(STATE_DIRECTORY, FolderWriter.LOCK));
       if (writer != null) {
-        Statx state = current.status(STATE_DIRECTORY);
-        if (!state.exists() || !state.isSameInode(writer.state().status())) {
+        if (!lock.exists() || !lock.isSameInode(writer.lockStatus())) {
           throw new IOException(stateDirectory() + ": was removed or replaced");
         }
         writer.trash().recover();
       }
-      return Long.toHexString(status.id());
+      // Without inodes, a copy differs in its path or in the creation time of its files.
+      return Long.toHexString(
+          status.isUnix() ? status.id() : Stat.mix(lock.id(), root.toRealPath().hashCode()));
     }
+  }
+
+  @Override
+  public boolean storesLinks() {
+    return tree == null || tree.features().links();
   }
 
   @Override
@@ -189,7 +196,10 @@ public final class FolderEndpoint implements Endpoint {
 
   @Override
   public String deviceRules() throws IOException {
-    return readRules(root);
+    StringBuilder rules = new StringBuilder();
+    backend.ignoredNames().stream().sorted().forEach(name -> rules.append("(?d)" + name + "\n"));
+    // A byte order mark is accepted only at the start.
+    return rules + readRules(root).replaceFirst("^\\x{FEFF}", "");
   }
 
   /// Returns the text of a folder's [#RULES_FILE]; empty if there is none.
@@ -207,7 +217,7 @@ public final class FolderEndpoint implements Endpoint {
   @Override
   public boolean isBeingWritten(String path) {
     try (Descriptor parent = tree(path).openParent(path)) {
-      Statx status = parent.status(TreePath.name(path));
+      Stat status = parent.status(TreePath.name(path));
       long age = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(status.ctime());
       return status.isFile()
           && Math.abs(age) < QUIET_PERIOD.toMillis()
@@ -237,7 +247,7 @@ public final class FolderEndpoint implements Endpoint {
       }
       String metadata = new PosixMetadata("", "", acl, List.of(), Map.of()).encode();
       return Optional.of(new Attributes(file.status().mode() & 0777, 0, metadata));
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw e.isMissing() ? new StaleEntryException(path) : e;
     }
   }
@@ -253,8 +263,8 @@ public final class FolderEndpoint implements Endpoint {
       FileSource source = FileSource.open(parent, TreePath.name(path), expected);
       try {
         if (writer != null) {
-          writer.changed().add(source.file());
-          writer.changed().add(parent);
+          writer.changed().addObserved(source.file());
+          writer.changed().addObserved(parent);
         }
         return source;
       } catch (IOException e) {

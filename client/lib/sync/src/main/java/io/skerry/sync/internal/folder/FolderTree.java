@@ -6,7 +6,9 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.sync.internal.folder.DiskException.Kind;
+import io.skerry.transfer.disk.FileNames;
+import io.skerry.transfer.disk.FileStat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
@@ -23,23 +25,75 @@ import java.util.concurrent.ConcurrentHashMap;
 /// calls. Once that is done, the kernel resolves its whole path in one.
 final class FolderTree {
   private static final int MAX_CHECKED = 16_384;
+  private static final String PROBE = "probe";
   private static final String NOT_UTF8 = "the name is not valid UTF-8";
+  private static final String RESERVED_BY_WINDOWS = "the name is not valid on Windows";
   private static final String RESERVED = "the name is reserved for the state of a synced folder";
 
   private final Descriptor root;
-  private final Statx rootStatus;
+  private final Stat rootStatus;
 
   /// The directories that were checked together with their ancestors, by path. Those whose path has
   /// other spellings on this disk are left out, because the kernel would accept any of them.
-  private final Map<String, Statx> checked = new ConcurrentHashMap<>();
+  private final Map<String, Stat> checked = new ConcurrentHashMap<>();
+
+  private volatile Features features;
+
+  /// What a disk can store besides files and directories.
+  record Features(boolean modes, boolean links) {}
 
   FolderTree(Descriptor root) throws IOException {
     this.root = root;
+    Stat state = root.status(STATE_DIRECTORY);
+    // An estimate that needs no write: the state directory was given this mode.
+    boolean modes = root.status().isUnix() && (!state.exists() || (state.mode() & 0777) == 0700);
+    this.features = new Features(modes, modes);
     this.rootStatus = root.status();
   }
 
   Descriptor root() {
     return root;
+  }
+
+  /// Returns the status that the root had when it was opened.
+  Stat rootStatus() {
+    return rootStatus;
+  }
+
+  Features features() {
+    return features;
+  }
+
+  /// Finds the features by trying them in a directory that no other process uses.
+  void probe(Descriptor directory) throws IOException {
+    directory.remove(PROBE);
+    boolean modes = rootStatus.isUnix();
+    try (Descriptor file = directory.create(PROBE)) {
+      for (int mode : new int[] {0750, 0604}) {
+        file.setMode(mode);
+        modes &= (file.status().mode() & 0777) == mode;
+      }
+    } finally {
+      directory.remove(PROBE);
+    }
+    boolean links;
+    try {
+      directory.makeLink(PROBE, "a/b");
+      links = directory.status(PROBE).isLink();
+    } catch (DiskException e) {
+      if (e.is(Kind.DISK_FULL)) {
+        throw e;
+      }
+      links = false;
+    }
+    directory.remove(PROBE);
+    features = new Features(modes, links);
+  }
+
+  /// Returns whether a name is a spelling of the state directory.
+  private static boolean isReserved(String name) {
+    return (name.charAt(0) == '.' || name.charAt(0) > '~')
+        && FileNames.fold(name).equals(STATE_DIRECTORY);
   }
 
   static void validate(String path) throws IOException {
@@ -50,7 +104,7 @@ final class FolderTree {
       if (!TreePath.isValidName(name)) {
         throw new FileSystemException(path, null, "invalid path");
       }
-      if (FileNames.isReserved(name)) {
+      if (isReserved(name)) {
         throw new FileSystemException(path, null, RESERVED);
       }
     }
@@ -89,7 +143,7 @@ final class FolderTree {
 
   /// Opens a directory if the path still leads to the inode that was checked.
   private Optional<Descriptor> reopen(String path) throws IOException {
-    Statx known = checked.get(path);
+    Stat known = checked.get(path);
     Optional<Descriptor> found = known == null ? Optional.empty() : root.tryOpenBeneath(path);
     if (known == null || found.isEmpty()) {
       return Optional.empty();
@@ -109,8 +163,8 @@ final class FolderTree {
     Descriptor child;
     try {
       child = parent.openDirectory(name);
-    } catch (ErrnoException e) {
-      throw e.isMissing() || e.is(Libc.ENAMETOOLONG)
+    } catch (DiskException e) {
+      throw e.isMissing() || e.is(Kind.NAME_TOO_LONG)
           ? new StaleEntryException(parent.pathOf(name))
           : e;
     }
@@ -119,7 +173,7 @@ final class FolderTree {
       if (ambiguous && !parent.names().contains(name)) {
         throw new StaleEntryException(parent.pathOf(name));
       }
-      Statx status = child.status();
+      Stat status = child.status();
       Entry entry = describe(child, "", status);
       if (entry.isAbsent()) {
         throw new StaleEntryException(parent.pathOf(name));
@@ -147,9 +201,10 @@ final class FolderTree {
       // A pass looks up the escaped names that it has reported.
       boolean invalid =
           entry.isAbsent()
-              && name.contains("\\x")
+              && (name.contains("\\x")
+                  || !(rootStatus.isUnix() || FileNames.isValidOnWindows(name)))
               && parent.children().stream().anyMatch(it -> !it.valid() && it.name().equals(name));
-      return invalid ? Entry.unknown(NOT_UTF8) : entry;
+      return invalid ? undecodable() : entry;
     } catch (StaleEntryException e) {
       return Entry.ABSENT;
     } catch (FileSystemException e) {
@@ -157,8 +212,12 @@ final class FolderTree {
     }
   }
 
+  private Entry undecodable() {
+    return Entry.unknown(rootStatus.isUnix() ? NOT_UTF8 : RESERVED_BY_WINDOWS);
+  }
+
   Entry stat(Descriptor parent, String name) throws IOException {
-    Statx status = parent.status(name);
+    Stat status = parent.status(name);
     return status.exists() && FileNames.isExact(parent, name)
         ? describe(parent, name, status)
         : Entry.ABSENT;
@@ -167,7 +226,7 @@ final class FolderTree {
   Map<String, Entry> list(String path) throws IOException {
     try (Descriptor directory = openDirectory(path)) {
       Map<String, Entry> entries = new HashMap<>();
-      Statx before = directory.status();
+      Stat before = directory.status();
       boolean racy = before.isRacy();
       List<Descriptor.Child> children = directory.children();
       if (racy || directory.status().ctime() != before.ctime()) {
@@ -177,7 +236,7 @@ final class FolderTree {
       for (Descriptor.Child child : children) {
         String name = child.name();
         if (!child.valid()) {
-          entries.put(name, Entry.unknown(NOT_UTF8));
+          entries.put(name, undecodable());
         } else if (!name.equals(STATE_DIRECTORY) && !entries.containsKey(name)) {
           Entry entry = describeListed(directory, name);
           if (!entry.isAbsent()) {
@@ -186,22 +245,22 @@ final class FolderTree {
         }
       }
       return entries;
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       throw e.isMissing() ? new StaleEntryException(path) : e;
     }
   }
 
-  private Entry describeListed(Descriptor directory, String name) {
+  private Entry describeListed(Descriptor directory, String name) throws IOException {
     try {
-      return FileNames.isReserved(name)
+      return isReserved(name)
           ? Entry.unknown(RESERVED)
           : describe(directory, name, directory.status(name));
-    } catch (ErrnoException e) {
+    } catch (DiskException e) {
       return Entry.unknown(String.valueOf(e.getReason()));
     }
   }
 
-  Entry describe(Descriptor parent, String name, Statx status) throws ErrnoException {
+  Entry describe(Descriptor parent, String name, Stat status) throws IOException {
     if (!status.exists()) {
       return Entry.ABSENT;
     }
@@ -211,14 +270,14 @@ final class FolderTree {
       return Entry.unknown("is on another file system");
     }
     if (status.isFile()) {
-      return status.toFile();
+      return toFile(status);
     }
     if (status.isDirectory()) {
       return parent
               .status(TreePath.child(/* directory= */ name, /* name= */ STATE_DIRECTORY))
               .isDirectory()
           ? Entry.unknown("is a synced folder of its own: it contains " + STATE_DIRECTORY)
-          : Entry.directory(status.id(), new Attributes(status.mode() & 0777, 0, ""));
+          : Entry.directory(status.id(), new Attributes(mode(status), 0, ""));
     }
     if (status.isLink()) {
       return FileNames.decode(parent.readLink(name))
@@ -228,12 +287,27 @@ final class FolderTree {
     return Entry.ignored("sockets, FIFOs and devices are not synchronized");
   }
 
+  /// Returns the entry of a regular file.
+  Entry toFile(Stat status) {
+    return Entry.file(
+        status.id(),
+        status.stamp(),
+        status.size(),
+        new Attributes(mode(status), status.mtime(), ""));
+  }
+
+  private int mode(Stat status) {
+    return features.modes()
+        ? status.mode() & 0777
+        : Attributes.NO_MODE | (status.mode() & FileStat.usualMode(status.isDirectory()));
+  }
+
   /// Runs a change to directories. If it is denied, repeats it while their owner may write them.
   <T> T modify(DiskCall<T> change, Descriptor... directories) throws IOException {
     try {
       return change.call();
-    } catch (ErrnoException e) {
-      if (!e.is(Libc.EACCES)) {
+    } catch (DiskException e) {
+      if (!e.is(Kind.DENIED)) {
         throw e;
       }
       return modifyReadOnly(change, directories);
@@ -254,7 +328,10 @@ final class FolderTree {
       return change.call();
     } finally {
       for (Descriptor directory : unlocked) {
-        directory.setMode(directory.status().mode() & ~0200);
+        Stat status = directory.status();
+        if (status.exists()) { // A portable descriptor does not follow a rename.
+          directory.setMode(status.mode() & ~0200);
+        }
       }
     }
   }

@@ -1,21 +1,23 @@
 package io.skerry.sync.internal.folder;
 
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
-import static io.skerry.transfer.linux.Libc.cString;
 
 import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.linux.Libc;
+import io.skerry.sync.internal.folder.DiskException.Kind;
+import io.skerry.sync.internal.folder.EventQueue.Change;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -24,44 +26,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Turns inotify events into hints. If a directory cannot be watched, it requests periodic full
-/// scans instead. Thread-safe.
+/// Turns the events of an [EventQueue] into hints. Without events, every hint is the root, and the
+/// watcher polls the folder to learn when it has changed. Thread-safe.
 final class FolderWatcher implements AutoCloseable {
   static final int MAX_HINTS = 10_000;
-  private static final int POLL_SECONDS = 30;
-  private static final int IN_MODIFY = 0x2;
-  private static final int IN_ATTRIB = 0x4;
-  private static final int IN_CLOSE_WRITE = 0x8;
-  private static final int IN_MOVED_FROM = 0x40;
-  private static final int IN_MOVED_TO = 0x80;
-  private static final int IN_CREATE = 0x100;
-  private static final int IN_DELETE = 0x200;
-  private static final int IN_MOVE_SELF = 0x800;
-  private static final int IN_Q_OVERFLOW = 0x4000;
-  private static final int IN_IGNORED = 0x8000;
-  private static final int IN_EXCL_UNLINK = 0x4000000;
-  private static final int IN_ISDIR = 0x40000000;
-  private static final int EVENTS =
-      IN_MODIFY
-          | IN_ATTRIB
-          | IN_CLOSE_WRITE
-          | IN_MOVED_FROM
-          | IN_MOVED_TO
-          | IN_CREATE
-          | IN_DELETE
-          | IN_MOVE_SELF
-          | IN_EXCL_UNLINK;
-  private static final int EVENT_BYTES = 16;
-  private static final int POLLIN = 1;
+
+  /// Within these limits, polling takes a twentieth of the time.
+  private static final Duration MIN_POLL_PAUSE = Duration.ofSeconds(2);
+
+  private static final Duration MAX_POLL_PAUSE = Duration.ofSeconds(30);
+  private static final int PAUSE_FACTOR = 20;
+
+  private static final String RULES = TreePath.child(STATE_DIRECTORY, FolderEndpoint.RULES_FILE);
 
   private final FolderTree tree;
   private final Consumer<String> notices;
   private final Runnable onChange;
   private final Endpoint.WatchFilter filter;
   private final String cursorPrefix = UUID.randomUUID() + ":";
-  private final byte[] buffer = new byte[8192];
-  private final Map<Integer, String> paths = new HashMap<>();
-  private final NavigableMap<String, Integer> watches = new TreeMap<>();
+  private final Map<Object, String> paths = new HashMap<>();
+  private final NavigableMap<String, Object> watches = new TreeMap<>();
 
   /// Hinted subtrees that need watches before the hint is returned.
   private final Set<String> unwatched = new HashSet<>(Set.of(""));
@@ -71,11 +55,10 @@ final class FolderWatcher implements AutoCloseable {
 
   private long generation = 1;
   private long acknowledged = 1;
-  private int stateWatch = -1;
+  private @Nullable Object stateWatch;
   private boolean hasNews;
   private boolean closed;
-  private @Nullable Descriptor inotify;
-  private @Nullable Descriptor stopSignal;
+  private @Nullable EventQueue queue;
 
   FolderWatcher(
       FolderTree tree, Consumer<String> notices, Runnable onChange, Endpoint.WatchFilter filter) {
@@ -87,51 +70,84 @@ final class FolderWatcher implements AutoCloseable {
 
   synchronized void start() {
     try {
-      stopSignal = new Descriptor(Libc.eventfd(0, Libc.O_CLOEXEC), "eventfd");
-      inotify = new Descriptor(Libc.inotify_init1(Libc.O_CLOEXEC | Libc.O_NONBLOCK), "inotify");
+      queue = tree.root().newEventQueue().orElse(null);
     } catch (IOException e) {
-      fallBack(e.getMessage() + "; check fs.inotify.max_user_instances");
+      fallBack(e);
     }
-    Descriptor events = inotify;
-    Descriptor stop = stopSignal;
+    EventQueue events = queue;
     watchDeviceRules();
     addWatches();
-    Thread thread = new Thread(() -> run(events, stop), "skerry-sync-folder-watch");
+    Thread thread = new Thread(() -> run(events), "skerry-sync-folder-watch");
     thread.setDaemon(true);
     thread.start();
   }
 
   private void watchDeviceRules() {
     try (Descriptor state = tree.root().openDirectory(STATE_DIRECTORY)) {
-      if (inotify != null) {
-        int events = IN_CLOSE_WRITE | IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE;
-        stateWatch =
-            Libc.inotify_add_watch(
-                inotify.number(), cString("/proc/self/fd/" + state.number()), events);
+      if (queue != null && !queue.isRecursive()) {
+        stateWatch = queue.add(state);
       }
     } catch (IOException e) {
       // A folder that is open for reading may have no state directory.
     }
   }
 
-  /// Owns both descriptors, so that they are never closed during a `poll`.
-  private void run(@Nullable Descriptor events, @Nullable Descriptor stop) {
-    try (events;
-        stop) {
-      while (events != null && stop != null && isWatching()) {
-        Libc.poll(new int[] {events.number(), POLLIN, stop.number(), POLLIN}, 2, -1);
+  /// Owns the queue, so that it is never closed during a wait.
+  private void run(@Nullable EventQueue events) {
+    try {
+      while (events != null && isWatching()) {
+        events.await();
         if (takeNews()) {
           onChange.run();
         }
       }
     } finally {
       synchronized (this) {
-        inotify = null;
+        queue = null;
+      }
+      if (events != null) {
+        events.close();
       }
     }
-    while (pause(TimeUnit.SECONDS.toMillis(POLL_SECONDS))) {
-      onChange.run();
+    poll();
+  }
+
+  private void poll() {
+    OptionalLong seen = OptionalLong.empty();
+    long millis = 0;
+    while (pause(millis)) {
+      long start = System.nanoTime();
+      OptionalLong now = OptionalLong.of(fingerprint());
+      millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) * PAUSE_FACTOR;
+      millis = Math.max(MIN_POLL_PAUSE.toMillis(), Math.min(MAX_POLL_PAUSE.toMillis(), millis));
+      if (!now.equals(seen) && pause(0)) {
+        onChange.run();
+      }
+      seen = now;
     }
+  }
+
+  /// Returns a number that changes with any entry that is not skipped.
+  private long fingerprint() {
+    Predicate<String> skipped = filter.skipped();
+    long sum = 0;
+    for (Deque<String> open = new ArrayDeque<>(List.of("")); !open.isEmpty() && pause(0); ) {
+      String path = open.pop();
+      try (Descriptor directory = tree.openDirectory(path)) {
+        // The time of the directory reveals an entry that has come and gone.
+        sum += directory.status().stamp() + (path.isEmpty() ? directory.status(RULES).stamp() : 0);
+        for (Map.Entry<String, Entry> child : tree.list(path).entrySet()) {
+          String below = TreePath.child(path, child.getKey());
+          sum += Stat.mix(below.hashCode(), child.getValue().hashCode()) * (below.hashCode() | 1);
+          if (child.getValue().isDirectory() && !skipped.test(below)) {
+            open.push(below);
+          }
+        }
+      } catch (IOException e) {
+        sum += path.hashCode() + 1L;
+      }
+    }
+    return sum;
   }
 
   /// Returns false as soon as the watcher is closed.
@@ -149,19 +165,19 @@ final class FolderWatcher implements AutoCloseable {
   }
 
   private synchronized boolean isWatching() {
-    return inotify != null;
+    return queue != null;
   }
 
   private synchronized boolean takeNews() {
     pause(5); // Lets the kernel coalesce the events of a burst of writes.
-    drain();
+    drain(false);
     boolean news = hasNews && !closed;
     hasNews = false;
     return news;
   }
 
   synchronized Endpoint.Hints changes(String cursor) {
-    drain();
+    drain(true);
     addWatches();
     hasNews = false;
     long seen =
@@ -169,67 +185,80 @@ final class FolderWatcher implements AutoCloseable {
             ? Long.parseLong(cursor.substring(cursorPrefix.length()))
             : 0;
     hints.values().removeIf(changed -> changed <= seen);
-    boolean all = inotify == null || seen < acknowledged || hints.containsKey("");
+    boolean all = queue == null || seen < acknowledged || hints.containsKey("");
     acknowledged = Math.max(acknowledged, seen);
     return new Endpoint.Hints(
         all ? Set.of("") : Set.copyOf(hints.keySet()), cursorPrefix + generation++);
   }
 
-  private void drain() {
-    ByteBuffer in = ByteBuffer.wrap(buffer).order(ByteOrder.nativeOrder());
-    for (int reads = 0; inotify != null; reads++) {
-      long end = Libc.read(inotify.number(), buffer, buffer.length);
-      if (end < 0 && Libc.errno() != Libc.EAGAIN) {
-        fallBack(Libc.errorText());
+  private void drain(boolean complete) {
+    try {
+      if (queue != null) {
+        queue.drain(new Events(), complete);
       }
-      for (int at = 0; at < end; at += EVENT_BYTES + in.getInt(at + 12)) {
-        byte[] name =
-            in.getInt(at + 12) == 0 ? new byte[0] : FileNames.untilNul(buffer, at + EVENT_BYTES);
-        handle(in.getInt(at), in.getInt(at + 4), FileNames.decode(name));
-      }
-      if (end < buffer.length / 2) {
-        return; // The queue was empty, or another event would have fitted.
-      }
-      if (reads == MAX_HINTS) {
-        hint("", true);
-        return;
-      }
+    } catch (EventQueue.BrokenException e) {
+      fallBack(e);
     }
   }
 
-  private void handle(int watch, int mask, Optional<String> decoded) {
-    String directory = paths.get(watch);
-    if ((mask & IN_Q_OVERFLOW) != 0
-        || (watch == stateWatch && decoded.equals(Optional.of(FolderEndpoint.RULES_FILE)))) {
-      hint("", true);
-    }
-    if (directory == null) {
-      return;
-    }
-    if ((mask & IN_IGNORED) != 0) {
-      paths.remove(watch);
-      watches.remove(directory, watch);
-      hint(directory, true);
-    } else if (decoded.isEmpty()) {
-      hint(directory, false);
-    } else if (decoded.get().isEmpty()) {
-      if (directory.isEmpty()) { // Other directories are reported by their parents.
+  /// Is called while the watcher is locked.
+  private final class Events implements EventQueue.Listener {
+    @Override
+    public void changed(Object watch, Optional<String> name, Change change) {
+      String directory = watch.equals(stateWatch) ? STATE_DIRECTORY : paths.get(watch);
+      if (directory == null) {
+        return;
+      }
+      String path =
+          name.filter(it -> !it.isEmpty())
+              .map(it -> TreePath.child(directory, it))
+              .orElse(directory);
+      if (path.equals(RULES)) {
         hint("", true);
+      } else if (watch.equals(stateWatch) || path.startsWith(STATE_DIRECTORY + "/")) {
+        return;
+      } else if (name.isEmpty()) {
+        hint(directory, false);
+      } else if (name.get().isEmpty()) {
+        if (directory.isEmpty()) { // Other directories are reported by their parents.
+          hint("", true);
+        }
+      } else if (TreePath.name(path).equals(STATE_DIRECTORY)) {
+        if (change != Change.ATTRIBUTES) {
+          hint(TreePath.parent(path), true);
+        }
+      } else {
+        changed(path, change);
       }
-    } else if (decoded.get().equals(STATE_DIRECTORY)) {
-      if ((mask & IN_ATTRIB) == 0) {
-        hint(directory, true);
-      }
-    } else {
-      String path = TreePath.child(directory, decoded.get());
-      boolean isDirectory = (mask & IN_ISDIR) != 0;
-      if (isDirectory && (mask & IN_MOVED_FROM) != 0) {
+    }
+
+    private void changed(String path, Change change) {
+      if (change == Change.LEFT) {
         removeWatches(path);
       }
-      hint(path, isDirectory);
+      hint(path, change == Change.APPEARED || change == Change.ATTRIBUTES);
       if (filter.holdsRules(path)) {
+        hint(TreePath.parent(path), true);
+      }
+    }
+
+    @Override
+    public void ended(Object watch) {
+      String directory = paths.remove(watch);
+      if (directory != null) {
+        watches.remove(directory, watch);
         hint(directory, true);
       }
+    }
+
+    @Override
+    public void overflowed(Object watch) {
+      hint(paths.getOrDefault(watch, ""), true);
+    }
+
+    @Override
+    public void overflowed() {
+      hint("", true);
     }
   }
 
@@ -247,50 +276,46 @@ final class FolderWatcher implements AutoCloseable {
 
   private void removeWatches(String top) {
     // '0' is the character after '/'.
-    Map<String, Integer> below = top.isEmpty() ? watches : watches.subMap(top + "/", top + "0");
+    Map<String, Object> below = top.isEmpty() ? watches : watches.subMap(top + "/", top + "0");
     below.values().forEach(this::removeWatch);
     below.clear();
     removeWatch(watches.remove(top));
   }
 
-  private void removeWatch(@Nullable Integer watch) {
-    if (watch != null && paths.remove(watch) != null && inotify != null) {
-      Libc.inotify_rm_watch(inotify.number(), watch);
+  private void removeWatch(@Nullable Object watch) {
+    if (watch != null && paths.remove(watch) != null && queue != null) {
+      queue.remove(watch);
     }
   }
 
   private void addWatches() {
-    Deque<String> queue = new ArrayDeque<>(unwatched);
-    queue.removeIf(
+    Deque<String> open = new ArrayDeque<>(unwatched);
+    open.removeIf(
         path -> !path.isEmpty() && TreePath.isWithinAny(TreePath.parent(path), unwatched));
     unwatched.clear();
-    Predicate<String> skipped = queue.isEmpty() ? path -> false : filter.skipped();
-    while (inotify != null && !queue.isEmpty()) {
-      String path = queue.pop();
+    if (queue == null || (queue.isRecursive() && watches.containsKey(""))) {
+      return;
+    }
+    EventQueue events = queue;
+    Predicate<String> skipped = open.isEmpty() ? path -> false : filter.skipped();
+    while (queue != null && !open.isEmpty()) {
+      String path = open.pop();
       if (!path.isEmpty() && skipped.test(path)) {
         removeWatches(path);
         continue;
       }
-      int events = inotify.number();
       try (Descriptor directory = tree.openDirectory(path)) {
-        int watch =
-            Libc.inotify_add_watch(events, cString("/proc/self/fd/" + directory.number()), EVENTS);
-        if (watch < 0 && Libc.errno() != Libc.EACCES) {
-          fallBack(
-              Libc.errno() == Libc.ENOSPC
-                  ? "the limit fs.inotify.max_user_watches is reached"
-                  : Libc.errorText());
-        } else if (watch >= 0) {
-          register(watch, path);
-          for (Descriptor.Child child : directory.children()) {
-            if (child.valid() && child.maybeDirectory()) {
-              queue.push(TreePath.child(path, child.name()));
-            }
+        register(events.add(directory), path);
+        for (Descriptor.Child child : directory.children()) {
+          if (child.valid() && child.maybeDirectory() && !events.isRecursive()) {
+            open.push(TreePath.child(path, child.name()));
           }
         }
+      } catch (EventQueue.BrokenException e) {
+        fallBack(e);
       } catch (IOException e) {
         // The parent reports when a missing or forbidden directory changes. Retry other errors.
-        if (e instanceof ErrnoException error && !error.isMissing() && !error.is(Libc.EACCES)) {
+        if (e instanceof DiskException error && !error.isMissing() && !error.is(Kind.DENIED)) {
           unwatched.add(path);
           hints.put(path, generation + 1);
         }
@@ -298,7 +323,7 @@ final class FolderWatcher implements AutoCloseable {
     }
   }
 
-  private void register(int watch, String path) {
+  private void register(Object watch, String path) {
     String oldPath = paths.put(watch, path);
     if (oldPath != null) {
       watches.remove(oldPath, watch);
@@ -306,17 +331,16 @@ final class FolderWatcher implements AutoCloseable {
     removeWatch(watches.put(path, watch));
   }
 
-  private void fallBack(String reason) {
+  private void fallBack(IOException cause) {
     stopWatching();
-    notices.accept(
-        "cannot watch the folder (" + reason + "); scanning every " + POLL_SECONDS + " seconds");
+    notices.accept("cannot watch the folder (" + cause.getMessage() + "); polling it instead");
   }
 
   private void stopWatching() {
-    if (inotify != null && stopSignal != null) {
-      Libc.eventfd_write(stopSignal.number(), 1);
+    if (queue != null) {
+      queue.stop();
     }
-    inotify = null;
+    queue = null;
     paths.clear();
     watches.clear();
   }

@@ -6,6 +6,7 @@ import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.folder.DiskException.Kind;
 import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
 import java.time.Duration;
@@ -259,12 +260,12 @@ final class LocalTrash {
     while (true) {
       try {
         return operation.call();
-      } catch (ErrnoException e) {
-        if (!e.isDiskFull() || !evict(MIN_RECLAIM_BYTES)) {
+      } catch (DiskException e) {
+        if (!e.is(Kind.DISK_FULL) || !evict(MIN_RECLAIM_BYTES)) {
           throw e;
         }
         changed.flush(); // Closes descriptors that may refer to the evicted files.
-        state.syncFileSystem(); // Some file systems release space only when they commit.
+        state.reclaimSpace();
       }
     }
   }

@@ -46,7 +46,7 @@ final class PartialFiles {
     if (!state.status(DIRECTORY).exists()) {
       return;
     }
-    long oldest = Instant.now().minus(MAX_AGE).getEpochSecond() * Statx.SECOND;
+    long oldest = Instant.now().minus(MAX_AGE).getEpochSecond() * Stat.SECOND;
     try (Descriptor directory = state.openDirectory(DIRECTORY)) {
       for (String name : directory.names()) {
         if (!active.contains(name.replace(LOG, "")) && directory.status(name).mtime() < oldest) {

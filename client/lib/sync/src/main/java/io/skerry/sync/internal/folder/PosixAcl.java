@@ -1,7 +1,5 @@
 package io.skerry.sync.internal.folder;
 
-import static io.skerry.transfer.linux.Libc.cString;
-
 import io.skerry.client.AclEntry;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,7 +28,7 @@ final class PosixAcl {
   ///
   /// @param attribute [#ACCESS] or [#DEFAULT]
   static List<AclEntry> read(Descriptor file, String attribute) {
-    byte[] value = FileAccess.attribute(file, cString(attribute)).orElse(new byte[0]);
+    byte[] value = file.xattr(attribute).orElse(new byte[0]);
     ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     List<AclEntry> entries = new ArrayList<>();
     for (int at = HEADER_BYTES; at + ENTRY_BYTES <= value.length; at += ENTRY_BYTES) {

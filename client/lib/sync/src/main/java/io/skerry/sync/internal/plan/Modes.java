@@ -5,7 +5,8 @@ import io.skerry.sync.internal.endpoint.Entry;
 
 /// Rules for the modes of endpoints that do not carry owners and ACLs. The sides may disagree on a
 /// mode permanently, so the group and others gain a permission only where both sides had the same
-/// ones. All modes may include [Attributes#ACL].
+/// ones. All modes may include [Attributes#ACL]. Nothing travels from or to one that includes
+/// [Attributes#NO_MODE].
 public final class Modes {
   /// The owner's permissions.
   public static final int OWNER = 0700;
@@ -21,7 +22,7 @@ public final class Modes {
   /// an ACL is involved, only restrictions and the executable bit travel.
   public static int changed(int own, int before, Entry source) {
     int after = source.attributes().mode();
-    if (before == after) {
+    if (before == after || ((own | before | after) & Attributes.NO_MODE) != 0) {
       return own;
     }
     if (((own | before | after) & Attributes.ACL) == 0) {
@@ -36,6 +37,9 @@ public final class Modes {
   /// Returns the mode for an entry that meets `source` without a base. It grants what both do.
   public static int common(int own, Entry source) {
     int after = source.attributes().mode();
+    if (((own | after) & Attributes.NO_MODE) != 0) {
+      return own;
+    }
     if (((own | after) & Attributes.ACL) == 0) {
       return after & (own | OWNER);
     }

@@ -154,6 +154,8 @@ public final class Planner {
         ? !target.equals(source)
         : !target.hasAcl()
             && !source.hasAcl()
+            && target.hasMode()
+            && source.hasMode()
             && target.mode() != source.mode()
             && !Modes.restricts(source.mode(), target.mode());
   }

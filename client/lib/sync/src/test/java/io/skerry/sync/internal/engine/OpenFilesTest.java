@@ -3,6 +3,7 @@ package io.skerry.sync.internal.engine;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.sync.internal.folder.FolderEndpoint;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ class OpenFilesTest {
   @Test
   void aFileThatNeverBecomesQuietWaitsForALimitedTime(@TempDir Path root) throws IOException {
     AtomicLong now = new AtomicLong();
-    try (FolderEndpoint folder = FolderEndpoint.openReadOnly(root);
+    try (FolderEndpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX);
         OutputStream log = Files.newOutputStream(root.resolve("log"))) {
       OpenFiles files = new OpenFiles(folder, now::get);
       for (int upload = 0; upload < 2; upload++) {

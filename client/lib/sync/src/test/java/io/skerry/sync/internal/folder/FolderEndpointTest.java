@@ -22,6 +22,7 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.transfer.disk.DiskBackend;
 import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,15 +43,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FolderEndpointTest {
-  private static final Operation.Action DELETE = new Operation.Delete();
+  static final Operation.Action DELETE = new Operation.Delete();
   private static final int MIB = 1 << 20;
 
   @TempDir Path temp;
-  private TestFolder folder;
+  TestFolder folder;
+
+  DiskBackend backend() {
+    return DiskBackend.LINUX;
+  }
 
   @BeforeEach
   void open() throws IOException {
-    folder = new TestFolder(temp.resolve("a +%folder"));
+    folder = new TestFolder(temp.resolve("a +%folder"), backend());
   }
 
   @AfterEach
@@ -67,7 +72,7 @@ class FolderEndpointTest {
         List.of(
             content("1"),
             content(""),
-            new Operation.Link("../é//", Attributes.NONE),
+            new Operation.Link("../é/", Attributes.NONE),
             content("3"))) {
       assertEquals(folder.apply(path, action), folder.endpoint.list("d").get(TreePath.name(path)));
     }
@@ -123,15 +128,17 @@ class FolderEndpointTest {
 
   @Test
   void unsafeFoldersAreRefused() throws Exception {
-    assertThrows(FolderBusyException.class, () -> new TestFolder(folder.root));
-    assertThrows(IOException.class, () -> new TestFolder(folder.root.resolve("a/b")));
+    for (DiskBackend other : List.of(backend(), DiskBackend.LINUX)) {
+      assertThrows(FolderBusyException.class, () -> new TestFolder(folder.root, other));
+    }
+    assertThrows(IOException.class, () -> new TestFolder(folder.root.resolve("a/b"), backend()));
     folder.shell("mkdir ../b ../victim; ln -s ../victim ../b/.skerry-sync");
-    assertThrows(IOException.class, () -> new TestFolder(temp.resolve("b")));
+    assertThrows(IOException.class, () -> new TestFolder(temp.resolve("b"), backend()));
     assertEquals("", folder.shell("ls -A ../victim"));
     if (Libc.geteuid() == 0) {
       folder.shell("mkdir -p ../c ../d/.skerry-sync; chown 65534 ../c ../d/.skerry-sync");
-      assertThrows(IOException.class, () -> new TestFolder(temp.resolve("c")));
-      assertThrows(IOException.class, () -> new TestFolder(temp.resolve("d")));
+      assertThrows(IOException.class, () -> new TestFolder(temp.resolve("c"), backend()));
+      assertThrows(IOException.class, () -> new TestFolder(temp.resolve("d"), backend()));
     }
   }
 
@@ -139,7 +146,7 @@ class FolderEndpointTest {
   void readOnlyEndpointCreatesNothing() throws Exception {
     folder.shell("mkdir ../empty");
     for (String name : List.of("empty", "missing")) {
-      try (FolderEndpoint endpoint = FolderEndpoint.openReadOnly(temp.resolve(name))) {
+      try (FolderEndpoint endpoint = FolderEndpoint.openReadOnly(temp.resolve(name), backend())) {
         assertEquals(Map.of(), endpoint.list(""));
         assertThrows(IOException.class, () -> endpoint.create("f", Entry.ABSENT, ATTRIBUTES, ""));
       }
@@ -337,7 +344,7 @@ class FolderEndpointTest {
         printf torn > $b/5
         """);
     try (Descriptor batch =
-        Descriptor.openRoot(folder.endpoint.stateDirectory().resolve("staging/batch"))) {
+        Descriptor.openRoot(folder.endpoint.stateDirectory().resolve("staging/batch"), backend())) {
       Displacement.writeIndex(batch, intents);
     }
     folder.reopen();

@@ -2,103 +2,27 @@ package io.skerry.sync.internal.folder;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.sync.MassDeletion;
 import io.skerry.sync.Problem;
-import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
-import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
-import io.skerry.sync.internal.state.SyncState;
-import java.io.IOException;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// The engine between two real folders.
-class FolderPairTest {
-  @TempDir Path temp;
-  private TestFolder local;
-  private TestFolder remote;
-  private SyncState state;
-
-  @BeforeEach
-  void open() throws IOException {
-    local = new TestFolder(temp.resolve("local"));
-    remote = new TestFolder(temp.resolve("remote"));
-    state = SyncState.inMemory();
-    local.write("d/f", "one");
-    local.write("g", "two");
-    sync();
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    state.close();
-    local.close();
-    remote.close();
-  }
-
-  private SyncReport sync() throws IOException {
-    return local.pairWith(remote, state).sync(Scan.RETRY);
-  }
-
-  @Test
-  void scenario1MissingRootDeletesNothing() throws Exception {
-    local.shell("rm -r .skerry-sync d");
-    assertThrows(IOException.class, this::sync);
-    assertEquals("one", remote.read("d/f"));
-  }
-
-  private void switchToCopy(String command) throws Exception {
-    TestFolder.shell(temp, "mv local old; " + command);
-    assertThrows(IOException.class, this::sync);
-    local.reopen();
-  }
-
-  @Test
-  void scenario2AnIncompleteCopyDeletesAndRevertsNothing() throws Exception {
-    local.write("h", "new");
-    sync();
-    switchToCopy("cp -a old local; cd local; rm -r d; echo old >h; touch -d 2020-01-01 h");
-    for (int pass = 0; pass < 2; pass++) {
-      assertEquals(Problem.Kind.DELETION, sync().problems().get(0).kind());
-    }
-    assertEquals("new", remote.read("h"));
-    assertEquals(List.of("old\n"), remote.conflictCopies("h"));
-    assertTrue(local.pairWith(remote, state).restoreDeletions().isComplete());
-    assertEquals("one", local.read("d/f"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"cp -a old local", "cp -r old local; chmod -R 777 local/d"})
-  void aCopyCatchesUp(String command) throws Exception {
-    local.shell("echo 1 >edited; echo 1 >mine; chmod 600 d/f");
-    sync();
-    switchToCopy(command);
-    remote.shell("rm g; echo 2 >edited");
-    local.shell("echo 3 >mine");
-    assertEquals(List.of(), sync().problems());
-    for (TestFolder folder : List.of(local, remote)) {
-      assertEquals("d edited mine 2 3", folder.shell("echo * $(cat edited mine)"));
-    }
-    assertEquals("600", remote.shell("stat -c %a d/f"));
-    local.shell("rm d/f");
-    assertEquals(List.of(), sync().problems());
+/// The scenarios on the Linux backend, and those that need it.
+class FolderPairTest extends FolderPairScenarios {
+  @Override
+  DiskBackend localBackend() {
+    return DiskBackend.LINUX;
   }
 
   @Test
@@ -128,82 +52,6 @@ class FolderPairTest {
   }
 
   @Test
-  void watchesFollowTheRules() throws Exception {
-    local.shell("mkdir -p d/cache/x private; echo cache/ >d/.skerryignore");
-    local.shell("echo /private >.skerry-sync/ignore; echo '!private' >.skerryignore");
-    SyncPair pair = local.pairWith(remote, state);
-    pair.watch(() -> {});
-    assertEquals(List.of(), pair.sync(Scan.CHANGES).problems());
-    assertEquals(List.of("d"), watched("d", "d/cache", "d/cache/x", "private"));
-    assertEquals("d g", remote.shell("echo *"));
-    local.shell(": >d/.skerryignore; : >.skerry-sync/ignore");
-    pair.sync(Scan.CHANGES);
-    assertEquals(List.of("d/cache/x", "private"), watched("d/cache/x", "private"));
-    assertEquals("d/cache/x private", remote.shell("echo d/cache/* p*"));
-    remote.shell("echo d/ >.skerryignore");
-    pair.sync(Scan.CHANGES);
-    pair.sync(Scan.CHANGES);
-    assertEquals(List.of("private"), watched("d", "d/cache/x", "private"));
-  }
-
-  /// Returns those of the local directories that this process has an inotify watch on.
-  private List<String> watched(String... directories) throws Exception {
-    String watches = local.shell("cat /proc/$PPID/fdinfo/* 2>/dev/null | grep ^inotify");
-    List<String> found = new ArrayList<>();
-    for (String directory : directories) {
-      Object inode = Files.getAttribute(local.root.resolve(directory), "unix:ino");
-      if (watches.contains(" ino:%x ".formatted((Long) inode))) {
-        found.add(directory);
-      }
-    }
-    return found;
-  }
-
-  @Test
-  void scenario3UnreadableDirectoryIsNotADeletion() throws Exception {
-    remote.unprivileged(() -> {});
-    for (String mode : List.of("000", "400", "100")) {
-      local.shell("chmod " + mode + " d");
-      local.unprivileged(() -> assertFalse(sync().isComplete()));
-      local.shell("chmod 755 d");
-      assertEquals("one", remote.read("d/f"));
-    }
-  }
-
-  @Test
-  void watchedFoldersConvergeAfterEachKindOfChange() throws Exception {
-    local.endpoint.watch(() -> {});
-    remote.endpoint.watch(() -> {});
-    Files.write(local.root.resolve("large"), TestFolder.random(6 << 20));
-    SyncPair pair =
-        new SyncPair(
-            local.endpoint,
-            remote.endpoint,
-            state,
-            SyncOptions.defaults("laptop"),
-            SyncListener.NONE);
-    String listing = "find * -printf '%p %y %m %l\\n' -type f -exec cksum {} + | sort";
-    for (String script :
-        List.of(
-            "mkdir -p many/x; for i in $(seq 300); do echo $i > many/x/$i; done",
-            "echo more >> large",
-            "mv d e; echo edit > e/f",
-            "mv g h; chmod 700 h",
-            "touch -d 2020-01-01 h",
-            "echo mine > h; echo theirs > ../remote/h",
-            "rm -r e; ln -s many e",
-            "rm e h; mkdir e h; cp large h; ln large e",
-            "echo back > ../remote/h/new; rm ../remote/large")) {
-      local.shell(script);
-      assertEquals(List.of(), pair.sync(Scan.CHANGES).problems(), script);
-      assertEquals(local.shell(listing), remote.shell(listing), script);
-      SyncReport again = pair.sync(Scan.CHANGES);
-      assertEquals(0, again.uploaded().changes() + again.downloaded().changes(), script);
-    }
-    assertEquals(List.of("mine\n"), remote.conflictCopies("h"));
-  }
-
-  @Test
   @Tag("e2e") // needs setfacl
   void localAclsNeitherWidenNorAreWidened() throws Exception {
     assumeTrue(!local.shell("command -v setfacl || true").isBlank(), "setfacl is not installed");
@@ -213,18 +61,5 @@ class FolderPairTest {
     sync();
     assertEquals("600", remote.shell("stat -c %a masked"));
     assertEquals("640\n740\n644", local.shell("stat -c %a d/new d/sub g"));
-  }
-
-  @Test
-  void renameToAnInvalidNameDeletesNothing() throws Exception {
-    SyncPair pair = local.pairWith(remote, state);
-    pair.watch(() -> {});
-    local.shell("mv g \"$(printf 'g\\377')\"");
-    for (Scan scan : List.of(Scan.FULL, Scan.RETRY, Scan.RETRY)) {
-      assertEquals(2, pair.sync(scan).problems().size());
-    }
-    assertEquals("two", remote.read("g"));
-    local.shell("rm g?");
-    assertEquals(1, pair.sync(Scan.FULL).uploaded().deleted());
   }
 }

@@ -17,6 +17,7 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.state.SyncState;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,10 +26,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests on special file systems. Skipped unless the user may mount them.
 @Tag("e2e")
+@ParameterizedClass
+@EnumSource(DiskBackend.class)
 class MountedFolderTest {
+  @Parameter DiskBackend backend = DiskBackend.LINUX;
+
   private static final String TMPFS = "mount -t tmpfs -o size=4m tmpfs disk";
   @TempDir Path temp;
 
@@ -45,7 +53,7 @@ class MountedFolderTest {
 
   @Test
   void scenario1UnmountedDiskFailsTheIdentityCheck() throws Exception {
-    try (TestFolder folder = new TestFolder(mount(TMPFS))) {
+    try (TestFolder folder = new TestFolder(mount(TMPFS), backend)) {
       unmount();
       assertThrows(IOException.class, folder.endpoint::identity);
     }
@@ -53,8 +61,9 @@ class MountedFolderTest {
 
   @Test
   void otherMountIsUnknown() throws Exception {
-    mount("mount --bind disk disk");
-    try (TestFolder folder = new TestFolder(temp)) {
+    // Java sees only the device, which a bind mount shares.
+    mount(backend == DiskBackend.LINUX ? "mount --bind disk disk" : TMPFS);
+    try (TestFolder folder = new TestFolder(temp, backend)) {
       assertEquals(
           Entry.Type.UNKNOWN, folder.endpoint.list("").getOrDefault("disk", Entry.ABSENT).type());
       assertEquals(Entry.Type.UNKNOWN, folder.endpoint.stat("disk/f").type());
@@ -65,7 +74,7 @@ class MountedFolderTest {
   void scenario6CaseInsensitiveDisk() throws Exception {
     Path disk =
         mount("truncate -s 16M image; mkfs.exfat image && mount -t exfat-fuse -o loop image disk");
-    try (TestFolder folder = new TestFolder(disk)) {
+    try (TestFolder folder = new TestFolder(disk, backend)) {
       folder.apply("dir", new Operation.MakeDirectory(ATTRIBUTES));
       folder.apply("dir/file", content("1"));
       folder.apply("dir/file", content("2"));
@@ -102,7 +111,7 @@ class MountedFolderTest {
 
   @Test
   void scenario9FullDiskEvictsLocalTrashAndNeverNamesAPartialFile() throws Exception {
-    try (TestFolder folder = new TestFolder(mount(TMPFS))) {
+    try (TestFolder folder = new TestFolder(mount(TMPFS), backend)) {
       String large = "x".repeat(3 << 20);
       folder.apply("old", folder.write("old", large), new Operation.Delete());
       folder.apply("f", content(large));

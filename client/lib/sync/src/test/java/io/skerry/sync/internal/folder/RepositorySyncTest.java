@@ -7,6 +7,7 @@ import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.plan.RepositoryLayout;
 import io.skerry.sync.internal.state.SyncState;
+import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,12 +20,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The deletion guard with a real Git repository.
 @Tag("e2e")
+@ParameterizedClass
+@EnumSource(DiskBackend.class)
 class RepositorySyncTest {
+  @Parameter DiskBackend backend = DiskBackend.LINUX;
+
   private static final String GIT =
       "export GIT_CONFIG_GLOBAL=/dev/null; "
           + "git() { command git -c user.name=t -c user.email=t@example.com \"$@\"; }; ";
@@ -40,7 +48,7 @@ class RepositorySyncTest {
 
   @BeforeEach
   void open() throws IOException {
-    local = new TestFolder(temp.resolve("local"));
+    local = new TestFolder(temp.resolve("local"), backend);
     remote = new TestFolder(temp.resolve("remote"));
     state = SyncState.inMemory();
   }

@@ -15,6 +15,7 @@ import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.state.SyncState;
+import io.skerry.transfer.disk.DiskBackend;
 import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,14 +27,21 @@ import java.util.Random;
 
 /// A folder with its endpoint, and the actions of its user.
 final class TestFolder implements AutoCloseable {
-  static final Attributes ATTRIBUTES = new Attributes(0640, 1_600_000_000 * Statx.SECOND, "");
+  static final Attributes ATTRIBUTES = new Attributes(0640, 1_600_000_000 * Stat.SECOND, "");
 
   final Path root;
   FolderEndpoint endpoint;
 
+  private final DiskBackend backend;
+
   TestFolder(Path root) throws IOException {
+    this(root, DiskBackend.LINUX);
+  }
+
+  TestFolder(Path root, DiskBackend backend) throws IOException {
+    this.backend = backend;
     this.root = Files.createDirectories(root);
-    endpoint = FolderEndpoint.open(root, "laptop", notice -> {});
+    endpoint = FolderEndpoint.open(root, backend, "laptop", notice -> {});
   }
 
   SyncPair pairWith(TestFolder remote, SyncState state) {
@@ -47,7 +55,7 @@ final class TestFolder implements AutoCloseable {
 
   void reopen() throws IOException {
     endpoint.close();
-    endpoint = FolderEndpoint.open(root, "laptop", notice -> {});
+    endpoint = FolderEndpoint.open(root, backend, "laptop", notice -> {});
   }
 
   static Operation.Write content(String text) {

@@ -1,0 +1,329 @@
+package io.skerry.transfer.disk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.DosFileAttributeView;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/// The file operations of [DiskBackend#PORTABLE] whose meaning differs between systems. They work
+/// on any `java.nio.file` provider. Thread-safe.
+public final class PortableFiles {
+  /// The prefix of the extended attributes that Java can access.
+  public static final String USER_XATTR = "user.";
+
+  private static final int MAX_NAME_BYTES = 255;
+  private static final int MAX_XATTR_BYTES = 64 << 10;
+
+  /// The pauses before further attempts at a file that is in use, in milliseconds.
+  private static final List<Integer> RETRY_MILLIS = List.of(10, 40, 150);
+
+  private static volatile OptionalInt userId = OptionalInt.empty();
+
+  private PortableFiles() {}
+
+  /// An operation on a file that another process may have open.
+  public interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  /// Returns whether a path is on a file system with the conventions of Windows.
+  public static boolean isWindows(Path path) {
+    return path.getFileSystem().getSeparator().equals("\\");
+  }
+
+  /// Returns the path of an entry in a directory, or empty if the system would take the name for
+  /// something else, such as a device, a stream or a longer path.
+  public static Optional<Path> child(Path directory, String name) {
+    try {
+      return isWindows(directory) && !FileNames.isValidOnWindows(name)
+          ? Optional.empty()
+          : Optional.of(directory.resolve(name));
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the status of an entry without following a link; empty if there is no such entry.
+  public static Optional<FileStat> find(Path path) throws IOException {
+    try {
+      return Optional.of(FileStat.read(path, NOFOLLOW_LINKS));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (FileSystemException e) {
+      if (String.valueOf(path.getFileName()).getBytes(UTF_8).length > MAX_NAME_BYTES) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// Returns the effective user ID of this process, or [FileStat#NO_ID].
+  ///
+  /// @param path any path of the file system
+  public static int userId(Path path) throws IOException {
+    if (!FileStat.isUnix(path)) {
+      return FileStat.NO_ID;
+    }
+    if (!path.getFileSystem().equals(FileSystems.getDefault())) {
+      return FileStat.read(path.getFileSystem().getPath("")).uid();
+    }
+    if (userId.isEmpty()) {
+      Path probe = Files.createTempFile("skerry-", null);
+      try {
+        userId = OptionalInt.of(FileStat.read(probe).uid());
+      } finally {
+        Files.delete(probe);
+      }
+    }
+    return userId.getAsInt();
+  }
+
+  /// Returns the attributes that give a new entry a mode, less the umask, where there are modes.
+  public static FileAttribute<?>[] creationMode(Path path, int mode) {
+    return FileStat.isUnix(path)
+        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions(mode))}
+        : new FileAttribute<?>[0];
+  }
+
+  private static Set<PosixFilePermission> permissions(int mode) {
+    Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
+    int bit = 0400;
+    for (PosixFilePermission permission : PosixFilePermission.values()) {
+      if ((mode & bit) != 0) {
+        permissions.add(permission);
+      }
+      bit >>= 1;
+    }
+    return permissions;
+  }
+
+  /// Sets the mode of a file or directory, where there are modes. Does not follow a link.
+  public static void setMode(Path path, int mode) throws IOException {
+    if ((mode & 07000) != 0 && FileStat.isUnix(path)) {
+      Files.setAttribute(path, "unix:mode", mode & 07777, NOFOLLOW_LINKS);
+    } else if (FileStat.isUnix(path)) {
+      Files.setAttribute(path, "posix:permissions", permissions(mode), NOFOLLOW_LINKS);
+    }
+  }
+
+  /// Sets the times that are present. Does not follow a link.
+  public static void setTimes(Path path, Optional<Instant> mtime, Optional<Instant> atime)
+      throws IOException {
+    BasicFileAttributeView view =
+        Files.getFileAttributeView(path, BasicFileAttributeView.class, NOFOLLOW_LINKS);
+    whileInUse(
+        path,
+        () -> {
+          view.setTimes(
+              mtime.map(PortableFiles::fileTime).orElse(null),
+              atime.map(PortableFiles::fileTime).orElse(null),
+              null);
+          return path;
+        });
+  }
+
+  /// On Unix, Java replaces a time before 1970 with zero if it has a fraction.
+  private static FileTime fileTime(Instant time) {
+    return FileTime.from(
+        time.isBefore(Instant.EPOCH) ? time.truncatedTo(ChronoUnit.SECONDS) : time);
+  }
+
+  /// Renames an entry atomically, replacing a file at the target.
+  public static void rename(Path from, Path to) throws IOException {
+    whileInUse(
+        from,
+        () ->
+            Files.move(
+                from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
+  }
+
+  /// Renames an entry, or returns false if `to` exists. Outside Windows, that is atomic only for a
+  /// private file on a disk with hard links.
+  ///
+  /// @param isPrivate whether no other process replaces `from`
+  public static boolean renameIfAbsent(Path from, Path to, boolean isPrivate) throws IOException {
+    try {
+      if (isPrivate && !isWindows(from) && tryLink(from, to)) {
+        Files.delete(from);
+      } else if (find(to).isPresent()) {
+        return false; // Java would ignore a move to another name of the same file.
+      } else if (isWindows(from)) {
+        whileInUse(from, () -> Files.move(from, to));
+      } else {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      }
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    }
+  }
+
+  private static boolean tryLink(Path from, Path to) throws FileAlreadyExistsException {
+    try {
+      // On macOS, a hard link to a symbolic link would name its target.
+      if (!Files.isRegularFile(from, NOFOLLOW_LINKS)) {
+        return false;
+      }
+      Files.createLink(to, from);
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      throw e;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /// Removes a file, a link or an empty directory, even if Windows marks it as read-only.
+  public static void delete(Path path) throws IOException {
+    try {
+      whileInUse(path, () -> Files.deleteIfExists(path));
+    } catch (AccessDeniedException e) {
+      DosFileAttributeView view =
+          Files.getFileAttributeView(path, DosFileAttributeView.class, NOFOLLOW_LINKS);
+      if (!isWindows(path) || view == null || !view.readAttributes().isReadOnly()) {
+        throw e;
+      }
+      view.setReadOnly(false);
+      Files.deleteIfExists(path);
+    }
+  }
+
+  /// Repeats an operation for a fifth of a second while Windows may be refusing it because a file
+  /// is open elsewhere. Virus scanners and indexers hold new files briefly.
+  public static <T> T whileInUse(Path path, Attempt<T> attempt) throws IOException {
+    for (int millis : isWindows(path) ? RETRY_MILLIS : List.<Integer>of()) {
+      try {
+        return attempt.run();
+      } catch (FileSystemException e) {
+        // A sharing violation has no exception class of its own.
+        if (e.getClass() != FileSystemException.class && !(e instanceof AccessDeniedException)) {
+          throw e;
+        }
+        pause(millis);
+      }
+    }
+    return attempt.run();
+  }
+
+  private static void pause(int millis) throws InterruptedIOException {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  /// Creates a symbolic link from which [#readLink] returns exactly `text`.
+  ///
+  /// @return false if the system cannot store it. Windows counts as unable: links need a privilege
+  ///   there, and one to a network path would send the user's credentials to that host.
+  public static boolean createLink(Path link, String text) throws IOException {
+    try {
+      // Java drops a trailing slash, but keeps the equivalent "/.".
+      boolean slash = text.length() > 1 && text.endsWith("/");
+      Path target = link.getFileSystem().getPath(slash ? text + "." : text);
+      if (isWindows(link) || !textOf(target).equals(text)) {
+        return false;
+      }
+      Files.createSymbolicLink(link, target);
+      return true;
+    } catch (InvalidPathException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /// Returns the text of a symbolic link; empty if it is not valid in the system's encoding.
+  public static Optional<String> readLink(Path link) throws IOException {
+    Path target = Files.readSymbolicLink(link);
+    return isDecodable(target) ? Optional.of(textOf(target)) : Optional.empty();
+  }
+
+  private static String textOf(Path target) {
+    String text = target.toString().replace(target.getFileSystem().getSeparator(), "/");
+    return text.length() > 2 && text.endsWith("/.") ? text.substring(0, text.length() - 1) : text;
+  }
+
+  /// Returns whether the text of a path names the same file.
+  public static boolean isDecodable(Path path) {
+    String text = path.toString();
+    try {
+      return FileNames.isEncodable(text)
+          && (text.indexOf(0xfffd) < 0 || path.getFileSystem().getPath(text).equals(path));
+    } catch (InvalidPathException e) {
+      return false;
+    }
+  }
+
+  private static Optional<UserDefinedFileAttributeView> xattrs(Path path) {
+    // On Windows, the view shows alternate data streams, such as the marks of downloads.
+    return isWindows(path)
+        ? Optional.empty()
+        : Optional.ofNullable(
+            Files.getFileAttributeView(path, UserDefinedFileAttributeView.class, NOFOLLOW_LINKS));
+  }
+
+  /// Returns the names of the user extended attributes of a regular file or a directory.
+  public static List<String> listXattrs(Path path) {
+    try {
+      Optional<UserDefinedFileAttributeView> view = xattrs(path);
+      return view.isEmpty()
+          ? List.of()
+          : view.get().list().stream().map(name -> USER_XATTR + name).toList();
+    } catch (IOException e) {
+      return List.of(); // The disk has none.
+    }
+  }
+
+  /// Returns the value of a name from [#listXattrs].
+  public static byte[] getXattr(Path path, String name) throws IOException {
+    ByteBuffer value = ByteBuffer.allocate(MAX_XATTR_BYTES);
+    xattrs(path).orElseThrow().read(name.substring(USER_XATTR.length()), value);
+    return Arrays.copyOf(value.array(), value.position());
+  }
+
+  /// Sets a user extended attribute of a regular file or a directory.
+  public static void setXattr(Path path, String name, byte[] value) throws IOException {
+    xattrs(path)
+        .filter(view -> name.startsWith(USER_XATTR))
+        .orElseThrow(() -> new FileSystemException(path.toString(), null, "not supported here"))
+        .write(name.substring(USER_XATTR.length()), ByteBuffer.wrap(value));
+  }
+
+  /// Returns the spelling in which a disk has stored an entry, if the system reveals it.
+  public static Optional<String> storedName(Path path) {
+    try {
+      return Files.isSymbolicLink(path)
+          ? Optional.empty()
+          : Optional.ofNullable(path.toRealPath().getFileName()).map(Path::toString);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}
