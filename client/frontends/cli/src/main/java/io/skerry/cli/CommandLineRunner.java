@@ -4,10 +4,13 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.UsageError;
+import io.skerry.proto.files.OperatingSystem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -18,9 +21,15 @@ public final class CommandLineRunner {
   private static final int HELP_WIDTH = 100;
 
   private final CommandContext context;
+  private final OperatingSystem system;
 
   public CommandLineRunner(CommandContext context) {
+    this(context, OperatingSystem.current());
+  }
+
+  CommandLineRunner(CommandContext context, OperatingSystem system) {
     this.context = context;
+    this.system = system;
   }
 
   public int run(String... arguments) {
@@ -31,7 +40,7 @@ public final class CommandLineRunner {
     commandLine.setExpandAtFiles(false); // file names may start with @
     commandLine.setPosixClusteredShortOptionsAllowed(true);
     commandLine.setAllowOptionsAsOptionParameters(false);
-    commandLine.setExecutionStrategy(CommandLineRunner::execute);
+    commandLine.setExecutionStrategy(this::execute);
     commandLine.setParameterExceptionHandler((failure, args) -> handleUsageError(failure));
     commandLine.setExecutionExceptionHandler((failure, command, result) -> handleFailure(failure));
     try {
@@ -49,7 +58,12 @@ public final class CommandLineRunner {
   }
 
   /// Rejects what a subcommand would silently ignore, as in `sync --dry-run confirm`.
-  private static int execute(CommandLine.ParseResult root) {
+  private int execute(CommandLine.ParseResult root) {
+    List<CommandLine> commands = root.asCommandLineList();
+    if (commands.stream().noneMatch(CommandLine::isUsageHelpRequested)
+        && reportUnsupported(commands.getLast())) {
+      return ExitCode.FAILED;
+    }
     CommandLine.ParseResult parent = root.subcommand();
     if (parent != null
         && parent.hasSubcommand()
@@ -60,7 +74,19 @@ public final class CommandLineRunner {
     return new CommandLine.RunLast().execute(root);
   }
 
+  /// Prints an error and returns true if the command cannot run on this system.
+  private boolean reportUnsupported(CommandLine command) {
+    Optional<NeedsLinux> need =
+        system == OperatingSystem.LINUX ? Optional.empty() : CommandTable.needsLinux(command);
+    String name = command.getCommandSpec().qualifiedName().replaceFirst("skerry ", "");
+    need.ifPresent(it -> context.terminal().error(name + " needs Linux; " + it.value()));
+    return need.isPresent();
+  }
+
   private int handleUsageError(ParameterException failure) {
+    if (reportUnsupported(failure.getCommandLine())) {
+      return ExitCode.FAILED;
+    }
     if (failure.getCause() instanceof CommandException cause) {
       return handleFailure(cause);
     }

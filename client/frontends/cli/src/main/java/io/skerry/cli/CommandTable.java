@@ -58,6 +58,7 @@ import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.LoginCommand;
 import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.snapshot.SnapshotCommand;
 import io.skerry.cli.support.SupportBundleCommand;
@@ -69,6 +70,7 @@ import io.skerry.cli.transfer.PutCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -206,8 +208,23 @@ final class CommandTable {
         JobSubcommand.all().forEach(command::addSubcommand);
       }
       root.addSubcommand(entry.name(), command);
+      markLinuxCommands(command);
     }
     return root;
+  }
+
+  /// Returns the annotation of a command or of its nearest ancestor that has one.
+  static Optional<NeedsLinux> needsLinux(CommandLine command) {
+    return Optional.ofNullable(command.getCommand().getClass().getAnnotation(NeedsLinux.class))
+        .or(() -> Optional.ofNullable(command.getParent()).flatMap(CommandTable::needsLinux));
+  }
+
+  private static void markLinuxCommands(CommandLine command) {
+    if (needsLinux(command).isPresent()) {
+      UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+      usage.header(String.join(" ", usage.header()) + " Needs Linux.");
+    }
+    command.getSubcommands().values().stream().distinct().forEach(CommandTable::markLinuxCommands);
   }
 
   private <T> T instantiate(Class<T> type) throws Exception {

@@ -8,6 +8,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.proto.files.OperatingSystem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Tests exit codes, one-line errors and help output without a cluster.
@@ -51,6 +53,47 @@ class CommandLineRunnerTest {
 
   private String error() {
     return err.toString(StandardCharsets.UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mount",
+        "unmount",
+        "quickstart",
+        "dev start",
+        "warm",
+        "init",
+        "enroll",
+        "server",
+        "backup restore",
+        "backup recover",
+        "cert issue",
+        "node simulate"
+      })
+  void commandThatNeedsLinuxSaysSoElsewhereAndInItsHelp(String command) throws IOException {
+    for (OperatingSystem system : List.of(OperatingSystem.MACOS, OperatingSystem.WINDOWS)) {
+      for (String arguments : List.of("", " a b")) {
+        err.reset();
+        var runner = new CommandLineRunner(context(), system);
+        assertEquals(ExitCode.FAILED, runner.run((command + arguments).split(" ", -1)));
+        assertTrue(error().matches("skerry: " + command + " needs Linux; .*\n"), error());
+      }
+    }
+    assertEquals(0, out.size());
+    try (Stream<Path> created = Files.list(directory)) {
+      assertEquals(List.of(), created.toList());
+    }
+    var runner = new CommandLineRunner(context(), OperatingSystem.WINDOWS);
+    assertEquals(ExitCode.DONE, runner.run((command + " --help").split(" ", -1)));
+    String help = out.toString(StandardCharsets.UTF_8);
+    assertTrue(help.matches("(?s).*Needs\\sLinux\\.\\s+Usage:.*"), help);
+  }
+
+  @Test
+  void otherCommandsRunOnEverySystem() {
+    var runner = new CommandLineRunner(context(), OperatingSystem.WINDOWS);
+    assertEquals(ExitCode.DONE, runner.run("sync", "list"), this::error);
   }
 
   static Stream<String> everyCommand() {

@@ -1,25 +1,43 @@
 package io.skerry.client;
 
+import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.files.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// The umask of this process, for which Java has no API. Thread-safe.
 public final class Umask {
   private static final String FIELD = "Umask:";
   private static final int PRIVATE = 077;
-  private static final int PROCESS = read();
+  private static final int WINDOWS = 022;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int PROCESS = read(OperatingSystem.current());
 
   private Umask() {}
 
   /// Returns the umask at the time of the first call, or 077 if the system does not report it.
+  /// Windows has no umask, and gets the customary 022.
   public static int ofProcess() {
     return PROCESS;
   }
 
   /// The system call would change the value for other threads.
-  private static int read() {
+  static int read(OperatingSystem system) {
+    return switch (system) {
+      case LINUX -> readStatus();
+      case WINDOWS -> WINDOWS;
+      case MACOS, OTHER ->
+          Subprocess.output(new ProcessBuilder("/bin/sh", "-c", "umask"), TIMEOUT)
+              .filter(text -> text.matches("[0-7]{1,4}"))
+              .map(text -> Integer.parseInt(text, 8))
+              .orElse(PRIVATE);
+    };
+  }
+
+  private static int readStatus() {
     try {
       return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
           .filter(line -> line.startsWith(FIELD))

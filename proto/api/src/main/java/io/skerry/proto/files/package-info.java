@@ -1,5 +1,5 @@
-/// Atomic, durable and private changes to local files, for all modules. Start with {@link
-/// io.skerry.proto.files.DurableFiles}.
+/// Atomic, durable and private changes to local files, and other access to the operating system,
+/// for all modules. Start with {@link io.skerry.proto.files.DurableFiles}.
 @NullMarked
 package io.skerry.proto.files;
 

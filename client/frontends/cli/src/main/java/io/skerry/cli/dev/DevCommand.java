@@ -1,8 +1,10 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.NeedsLinux;
 import picocli.CommandLine.Command;
 
 /// Parent of the commands that manage a local development cluster.
+@NeedsLinux
 @Command(
     name = "dev",
     header = "Run a local cluster, or control a standalone server.",

@@ -1,6 +1,7 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import picocli.CommandLine.Option;
 
 /// Documents `skerry warm`, which the launcher passes to `bin/warm`, and runs that script's
 /// training workload.
+@NeedsLinux("this system needs no startup caches")
 @Command(
     name = "warm",
     header = "Build JVM caches that make servers and commands start faster.",

@@ -6,6 +6,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.MetricsEndpoint;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Mounts a cluster directory through FUSE.
+@NeedsLinux("use sync, put or get instead")
 @Command(
     name = "mount",
     header = "Mount a namespace or one of its directories through FUSE.",

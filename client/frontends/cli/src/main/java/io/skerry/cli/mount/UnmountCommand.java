@@ -1,6 +1,7 @@
 package io.skerry.cli.mount;
 
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.fuse.linux.MountPoint;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Unmounts FUSE mounts.
+@NeedsLinux("this system has no Skerry mounts")
 @Command(
     name = "unmount",
     aliases = "umount",

@@ -6,6 +6,7 @@ import io.skerry.cli.dev.StatusText;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
 
 /// A guided first run: starts a standalone server, stores a directory tree as one user, reads it
 /// back and compares it as another, and shows permissions, folder sync and file versions.
+@NeedsLinux("to use a cluster from this machine, run: skerry join")
 @Command(
     name = "quickstart",
     header = "Start a standalone server and demonstrate transfers, sync and versions.",

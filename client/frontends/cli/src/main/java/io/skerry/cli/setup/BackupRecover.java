@@ -1,6 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Builds a backup from the data directories of surviving metadata servers after quorum loss.
+@NeedsLinux
 @Command(
     name = "recover",
     header = "Build a backup from stopped metadata servers after permanent quorum loss.",

@@ -2,6 +2,7 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.join.NewCluster;
 import io.skerry.provision.join.RegisteredIdentity;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Creates the directory of a standalone server, or those of new metadata servers, from a backup.
+@NeedsLinux
 @Command(
     name = "restore",
     header = "Create a server or cluster from a backup.",

@@ -2,6 +2,7 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Parameters;
 
 /// Issues a certificate offline, to recover when expired certificates prevent creating a join
 /// token.
+@NeedsLinux
 @Command(
     name = "issue",
     header = "Issue an administrator or metadata server certificate offline.",

@@ -2,6 +2,7 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.proto.types.Role;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The unattended form of `init` and `join`, which containers run before each start.
+@NeedsLinux
 @Command(
     name = "enroll",
     header = "Create or join a cluster unattended, with a reusable secret.",

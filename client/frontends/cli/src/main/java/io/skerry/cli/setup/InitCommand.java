@@ -2,6 +2,7 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.join.NewCluster;
 import io.skerry.provision.join.RegisteredIdentity;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Bootstraps a cluster: creates its CA, its keys and a directory for each metadata server.
+@NeedsLinux
 @Command(
     name = "init",
     header = "Create a cluster: its CA, keys and metadata server directories.",

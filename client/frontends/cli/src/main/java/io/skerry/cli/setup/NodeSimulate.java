@@ -4,6 +4,7 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.SiteReplicasFormat;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Estimates the data movement caused by adding or draining storage nodes.
+@NeedsLinux
 @Command(
     name = "simulate",
     header = "Estimate data movement from adding or draining storage nodes.",

@@ -1,6 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.launch.HugePages;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Runs a server as a foreground subprocess, forwarding termination and returning its exit code.
+@NeedsLinux
 @Command(
     name = "server",
     header = "Run one server in the foreground.",

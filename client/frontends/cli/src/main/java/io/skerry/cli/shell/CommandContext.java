@@ -86,7 +86,12 @@ public record CommandContext(
       throw CommandException.of("'': No such file or directory");
     }
     RawArguments.requireUtf8(path);
-    return directory.resolve(path);
+    return directory.resolve(processEnvironment().expandHome(path));
+  }
+
+  /// Returns whether a local path ends with a slash, or on Windows a backslash.
+  public boolean endsWithSeparator(String path) {
+    return path.endsWith("/") || path.endsWith(directory.getFileSystem().getSeparator());
   }
 
   /// Like [#localPath], but without `.` and `..`, for a path that is stored or compared.
@@ -102,7 +107,7 @@ public record CommandContext(
     if (Files.isDirectory(file)) {
       throw CommandException.of(path + ": is a directory; specify a file name");
     }
-    if (path.endsWith("/")) {
+    if (endsWithSeparator(path)) {
       throw CommandException.of(path + ": Not a directory");
     }
     return file;

@@ -8,6 +8,7 @@ import io.skerry.proto.types.Spelling;
 import io.skerry.sync.Direction;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,10 @@ public final class FolderOptions {
           remote.path(),
           choice("--direction", direction, Direction.values()),
           conflicts,
-          only.stream().map(path -> path.replaceAll("^(\\./)+|(?<=.)/+$", "")).toList(),
+          only.stream()
+              .map(path -> path.replace(File.separatorChar, '/'))
+              .map(path -> path.replaceAll("^(\\./)+|(?<=.)/+$", ""))
+              .toList(),
           Quantity.parseBytes(bandwidth),
           device.orElse(defaultDevice));
     } catch (IllegalArgumentException e) {

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.syncdaemon.folder.FolderControl;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -37,7 +38,8 @@ public final class SyncResolve extends FolderSubcommand {
     Conflict.Choice choice = FolderOptions.choice("--keep", keep, Conflict.Choice.values());
     Path path = context().normalizedPath(operand);
     FolderSettings settings = enclosing(path).orElseThrow(() -> notSynchronized(path));
-    String relative = settings.folder().relativize(path).toString();
+    String relative =
+        settings.folder().relativize(path).toString().replace(File.separatorChar, '/');
     if (relative.isEmpty()) {
       throw CommandException.usage(operand + ": name a file that skerry sync conflicts lists");
     }

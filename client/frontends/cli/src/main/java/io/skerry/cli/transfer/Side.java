@@ -5,6 +5,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
+import io.skerry.proto.files.OperatingSystem;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.local.LocalStore;
 import io.skerry.transfer.store.Store;
@@ -60,7 +61,7 @@ sealed interface Side {
       }
       Path path = context.localPath(argument);
       String name = Objects.toString(path.getFileName(), "");
-      boolean slash = argument.endsWith("/");
+      boolean slash = context.endsWithSeparator(argument);
       if (name.equals(".")
           || name.equals("..")
           || (slash && Files.exists(path, LinkOption.NOFOLLOW_LINKS))) {
@@ -74,13 +75,20 @@ sealed interface Side {
 
     /// Recognizes `/dev/stdin`, `/dev/fd/63` and other links into this process's descriptor table.
     static OptionalInt descriptor(Path start) throws IOException {
-      Path table = Path.of("/proc/self/fd");
+      Path table =
+          Path.of(OperatingSystem.current() == OperatingSystem.LINUX ? "/proc/self/fd" : "/dev/fd");
       Path path = start;
-      for (int i = 0;
-          i < MAX_LINKS && Files.isSymbolicLink(path) && !Files.isDirectory(path);
-          i++) {
-        if (Files.isSameFile(Objects.requireNonNull(path.getParent()), table)) {
-          return OptionalInt.of(Integer.parseInt(String.valueOf(path.getFileName())));
+      for (int i = 0; i < MAX_LINKS && !Files.isDirectory(path); i++) {
+        String name = String.valueOf(path.getFileName());
+        // On macOS, the entries of the table are not links.
+        if (name.matches("[0-9]{1,9}")
+            && Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+            && Files.isDirectory(table)
+            && Files.isSameFile(Objects.requireNonNull(path.getParent()), table)) {
+          return OptionalInt.of(Integer.parseInt(name));
+        }
+        if (!Files.isSymbolicLink(path)) {
+          break;
         }
         path = path.resolveSibling(Files.readSymbolicLink(path));
       }

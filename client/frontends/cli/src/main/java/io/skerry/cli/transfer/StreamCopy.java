@@ -2,6 +2,7 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.UnixMode;
 import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
@@ -94,7 +95,7 @@ record StreamCopy(
   private EntryAttributes attributesOfNewFile(Operand source, Location target) throws IOException {
     int mode = DEFAULT_MODE;
     if (!source.path().equals("-")) {
-      mode &= (Integer) Files.getAttribute(Path.of(source.path()), "unix:mode");
+      mode &= UnixMode.of(Path.of(source.path())).orElse(DEFAULT_MODE);
     }
     return client
         .files()

@@ -3,31 +3,54 @@ package io.skerry.client.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// The local paths from which Skerry reads a user's configuration, keys, state and cached code, and
 /// to which it therefore never downloads. They need not exist. Immutable.
+///
+/// Names that some file system treats as equal, such as `.Config` and `.config`, are equal here.
 public final class ProtectedPaths {
-  private static final Path FOLDER_ID = Path.of(TrustStore.FOLDER_ID);
+  private static final String STATE_DIRECTORY = TrustStore.FOLDER_ID.split("/", 2)[0];
+
+  /// HFS+ ignores format characters, and Windows ignores trailing dots and spaces.
+  private static final Pattern IGNORED = Pattern.compile("\\p{Cf}|(?<=[^. ])[. ]+$");
 
   /// Each path in all forms that resolving its symbolic links passes through, since replacing one
-  /// of those links redirects it.
-  private final Set<Path> paths = new LinkedHashSet<>();
+  /// of those links redirects it. Indexed by [#key].
+  private final Map<String, Path> paths = new LinkedHashMap<>();
 
-  private final Set<Path> names = new HashSet<>();
+  private final Set<String> names = new HashSet<>();
 
   private ProtectedPaths(List<Path> given) {
     for (Path path : given) {
       for (Path prefix = path; prefix != null; prefix = prefix.getParent()) {
-        paths.add(realPath(prefix).resolve(prefix.relativize(path)));
+        Path form = realPath(prefix).resolve(prefix.relativize(path));
+        paths.putIfAbsent(key(form), form);
       }
     }
-    paths.forEach(path -> path.forEach(names::add));
+    paths.values().forEach(path -> path.forEach(name -> names.add(fold(name))));
+  }
+
+  private static String fold(Path name) {
+    String text = Normalizer.normalize(name.toString(), Normalizer.Form.NFD);
+    return IGNORED.matcher(text).replaceAll("").toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns a text that starts with the key of each ancestor.
+  private static String key(Path path) {
+    StringBuilder key = new StringBuilder(String.valueOf(path.getRoot()).toLowerCase(Locale.ROOT));
+    path.forEach(name -> key.append(fold(name)).append('/'));
+    return key.toString();
   }
 
   public static ProtectedPaths of(ProcessEnvironment environment) throws IOException {
@@ -63,7 +86,11 @@ public final class ProtectedPaths {
   ///
   /// @param tree a result of [#realPath]
   public Optional<Path> overlapping(Path tree) {
-    return paths.stream().filter(it -> it.startsWith(tree) || tree.startsWith(it)).findFirst();
+    String key = key(tree);
+    return paths.keySet().stream()
+        .filter(it -> it.startsWith(key) || key.startsWith(it))
+        .findFirst()
+        .map(paths::get);
   }
 
   /// Returns whether a download that descends from above must not create or enter `target`.
@@ -76,13 +103,26 @@ public final class ProtectedPaths {
     if (name == null || parent == null) {
       return false;
     }
-    if (FOLDER_ID.startsWith(name)) {
-      return Files.exists(parent.resolve(FOLDER_ID));
+    // On Windows, a name such as SKERRY~1 can be the short name of an existing entry.
+    return refuses(parent, name, directory)
+        || (name.toString().contains("~")
+            && refuses(
+                parent,
+                Objects.requireNonNullElse(realPath(target).getFileName(), name),
+                directory));
+  }
+
+  private boolean refuses(Path parent, Path name, boolean directory) {
+    String folded = fold(name);
+    if (folded.equals(STATE_DIRECTORY)) {
+      return Files.exists(parent.resolve(TrustStore.FOLDER_ID));
     }
-    if (!names.contains(name)) {
+    if (!names.contains(folded)) {
       return false;
     }
-    Path real = realPath(parent).resolve(name);
-    return directory ? paths.contains(real) : paths.stream().anyMatch(it -> it.startsWith(real));
+    String key = key(realPath(parent).resolve(name));
+    return directory
+        ? paths.containsKey(key)
+        : paths.keySet().stream().anyMatch(it -> it.startsWith(key));
   }
 }

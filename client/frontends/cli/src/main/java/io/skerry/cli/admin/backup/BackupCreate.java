@@ -5,6 +5,7 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.shell.UnixMode;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
@@ -167,7 +168,7 @@ public final class BackupCreate extends Subcommand {
   }
 
   private static boolean isBlockDevice(Path path) throws IOException {
-    return ((int) Files.getAttribute(path, "unix:mode") & S_IFMT) == S_IFBLK;
+    return (UnixMode.of(path).orElse(0) & S_IFMT) == S_IFBLK;
   }
 
   private void stream(ClusterAdmin cluster, Duration retention, OutputStream out, Path target)

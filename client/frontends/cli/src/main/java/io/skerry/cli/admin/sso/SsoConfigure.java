@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,12 +143,12 @@ public final class SsoConfigure extends Subcommand {
     return mapped;
   }
 
-  private static String read(String file) throws IOException {
+  private String read(String file) throws IOException {
     byte[] bytes;
     if (file.equals("-")) {
       bytes = Terminal.readFirstLine().getBytes(StandardCharsets.UTF_8);
     } else {
-      try (InputStream input = Files.newInputStream(Path.of(file))) {
+      try (InputStream input = Files.newInputStream(context().localPath(file))) {
         bytes = input.readNBytes(MAX_FILE_BYTES + 1);
       }
     }
