@@ -23,10 +23,6 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-provision</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.skerry</groupId>
       <artifactId>skerry-sync-core</artifactId>
     </dependency>
     <dependency>

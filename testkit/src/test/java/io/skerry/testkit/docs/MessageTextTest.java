@@ -77,7 +77,7 @@ final class MessageTextTest {
     }
   }
 
-  private static List<Path> shippedSources() throws IOException {
+  static List<Path> shippedSources() throws IOException {
     List<Path> sources = new ArrayList<>();
     Files.walkFileTree(
         ROOT,

@@ -35,6 +35,7 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
       return new ClientConfigFile(path, Optional.empty());
     }
     Yaml yaml = Yaml.read(path).onlyKeys(ClientKey.Section.TOP.keys());
+    yaml.flag(ClientKey.NOTIFICATIONS.key); // the daemon cannot report a mistake
     return new ClientConfigFile(path, Optional.of(yaml));
   }
 
@@ -43,6 +44,12 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     return content
         .flatMap(yaml -> yaml.text("default"))
         .or(() -> names().size() == 1 ? names().stream().findFirst() : Optional.empty());
+  }
+
+  /// Returns whether the sync daemon shows desktop notifications.
+  public boolean notifications() {
+    String key = ClientKey.NOTIFICATIONS.key;
+    return content.map(yaml -> !yaml.values().containsKey(key) || yaml.flag(key)).orElse(true);
   }
 
   /// Returns all profile names.

@@ -18,6 +18,12 @@ public enum ClientKey {
       "mapping",
       "",
       "Identities by NAME, or by NAME@PROFILE if several clusters use the same name."),
+  NOTIFICATIONS(
+      Section.TOP,
+      "notifications",
+      "boolean",
+      "true",
+      "Whether the sync daemon shows desktop notifications."),
   SERVERS(
       Section.CLUSTER,
       "servers",
@@ -72,8 +78,8 @@ public enum ClientKey {
       "contentCacheDir",
       "path",
       "",
-      "Directory of the content cache. If unset, skerry/content in XDG_CACHE_HOME or"
-          + " ~/.cache."),
+      "Directory of the content cache. If unset, content in the user's cache directory,"
+          + " which on Linux is ~/.cache/skerry."),
   CLUSTER(
       Section.IDENTITY,
       "cluster",

@@ -9,6 +9,10 @@ public final class ConfigurationException extends RuntimeException {
     super(message);
   }
 
+  ConfigurationException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
   /// Returns the message, which is never null.
   public String message() {
     return String.valueOf(getMessage());

@@ -44,7 +44,8 @@ public record Identity(Path certificate, Path key, Path ca) {
               + e.getMessage()
               + "; the system time is "
               + Instant.now()
-              + "); correct the clock, or join again with a new token");
+              + "); correct the clock, or join again with a new token",
+          e);
     } catch (CertificateNotYetValidException e) {
       throw new ConfigurationException(
           certificate

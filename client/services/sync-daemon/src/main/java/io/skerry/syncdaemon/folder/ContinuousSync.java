@@ -25,13 +25,20 @@ public final class ContinuousSync implements Closeable {
   private static final long LARGE_PASS_CHANGES = 10_000;
 
   /// Observes the passes and the status. Calls come from any thread and must return quickly.
-  public interface Listener extends SyncListener, SyncLoop.Observer {}
+  public interface Listener extends SyncListener, SyncLoop.Observer {
+    /// Reports all unresolved conflicts after a pass, including those that other devices found.
+    default void unresolved(List<Conflict> conflicts) {}
+
+    /// Reports each pass that ends with an exception, also while offline.
+    default void failed(Throwable failure) {}
+  }
 
   /// The arguments of [FolderSync#open].
   public record Folder(
       FolderSettings settings, Set<FolderSync.Flag> flags, ProcessEnvironment user) {}
 
   private final Listener listener;
+  private final ProcessEnvironment user;
   private final FolderSync folder;
   private final SyncLoop loop;
   private final ConnectionMonitor monitor;
@@ -45,6 +52,7 @@ public final class ContinuousSync implements Closeable {
   public ContinuousSync(Skerry client, Folder target, Optional<Duration> every, Listener listener)
       throws IOException {
     this.listener = listener;
+    user = target.user();
     Forwarder forwarder = new Forwarder();
     folder = FolderSync.open(client, target.settings(), target.flags(), forwarder, target.user());
     loop = new SyncLoop(new MonitoredFolder(), every, forwarder);
@@ -60,7 +68,8 @@ public final class ContinuousSync implements Closeable {
   /// the folder must be opened again because its disk may have been remounted. Call it once.
   public void run() {
     Thread probes = Thread.ofPlatform().daemon().name("sync-monitor").start(monitor);
-    try (var _ = ControlChannel.listen(folder.settings().folder(), this::serve, listener::notice)) {
+    try (var _ =
+        ControlChannel.listen(folder.settings().folder(), user, this::serve, listener::notice)) {
       try {
         monitor.awaitFirstProbe(); // so that an offline start shows its backlog at once
         loop.run();
@@ -122,13 +131,16 @@ public final class ContinuousSync implements Closeable {
   private final class MonitoredFolder implements SyncLoop.Target {
     @Override
     public SyncReport sync(Scan scan) throws IOException {
-      Optional<String> outage = monitor.outage();
-      if (outage.isPresent()) {
-        throw new OfflineException(outage.get(), null);
-      }
-      passRunning = true;
       try {
+        Optional<String> outage = monitor.outage();
+        if (outage.isPresent()) {
+          throw new OfflineException(outage.get(), null);
+        }
+        passRunning = true;
         return folder.sync(scan);
+      } catch (IOException | RuntimeException e) {
+        listener.failed(e);
+        throw e;
       } finally {
         passRunning = false;
       }
@@ -141,7 +153,9 @@ public final class ContinuousSync implements Closeable {
 
     @Override
     public List<Conflict> conflicts() throws IOException {
-      return folder.conflicts();
+      List<Conflict> conflicts = folder.conflicts();
+      listener.unresolved(conflicts);
+      return conflicts;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.skerry.syncdaemon.folder;
 
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
+import io.skerry.proto.files.OperatingSystem;
 import io.skerry.sync.folder.FolderSync;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -24,8 +26,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// A Unix domain socket through which the process that has locked a folder executes the commands of
-/// other processes. It is in the state directory, which only the folder's owner can enter.
+/// A socket through which the process that has locked a folder executes the commands of other
+/// processes. It is a Unix domain socket in the state directory, which only the folder's owner can
+/// enter. Windows, and file systems without sockets such as exFAT, use a [LoopbackSocket].
 final class ControlChannel implements AutoCloseable {
   private static final String NAME = "control";
   private static final int MAX_ADDRESS_BYTES = 100;
@@ -54,13 +57,14 @@ final class ControlChannel implements AutoCloseable {
 
   /// Starts serving. The caller holds the folder's lock.
   ///
-  /// @param notices receives a failure, for example on a file system without sockets
-  static ControlChannel listen(Path folder, Handler handler, Consumer<String> notices) {
+  /// @param notices receives a failure
+  static ControlChannel listen(
+      Path folder, ProcessEnvironment user, Handler handler, Consumer<String> notices) {
     ControlChannel channel = new ControlChannel();
     channel.threads.execute(
         () -> {
           try {
-            channel.accept(folder, handler);
+            channel.accept(folder, user, handler);
           } catch (IOException | RejectedExecutionException e) {
             if (!channel.threads.isShutdown()) {
               notices.accept(
@@ -71,21 +75,36 @@ final class ControlChannel implements AutoCloseable {
     return channel;
   }
 
-  private void accept(Path folder, Handler handler) throws IOException {
+  private void accept(Path folder, ProcessEnvironment user, Handler handler) throws IOException {
+    Consumer<SocketChannel> connections = it -> threads.execute(() -> serve(it, handler));
+    if (user.system() != OperatingSystem.WINDOWS) {
+      try {
+        acceptInFolder(folder, connections);
+      } catch (IOException e) {
+        if (threads.isShutdown()) {
+          return;
+        }
+      }
+    }
+    new LoopbackSocket(folder, user).accept(connections);
+  }
+
+  private static void acceptInFolder(Path folder, Consumer<SocketChannel> connections)
+      throws IOException {
     Path socket = folder.resolve(FolderSync.STATE_DIRECTORY).resolve(NAME);
     Files.deleteIfExists(socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       withAddress(folder, server::bind);
       while (true) {
-        SocketChannel connection = server.accept();
-        threads.execute(() -> serve(connection, handler));
+        connections.accept(server.accept());
       }
     } finally {
       Files.deleteIfExists(socket);
     }
   }
 
-  /// An address is limited to about 108 bytes, so a deep folder is reached through a link.
+  /// An address is limited to 104 bytes on macOS and 108 on Linux, so a deep folder is reached
+  /// through a link.
   private static <T> T withAddress(Path folder, SocketOpener<T> opener) throws IOException {
     Path directory = folder.resolve(FolderSync.STATE_DIRECTORY);
     if (directory.resolve(NAME).toString().getBytes(StandardCharsets.UTF_8).length
@@ -140,16 +159,15 @@ final class ControlChannel implements AutoCloseable {
   ///
   /// @return the result, or empty if no process is listening
   /// @throws IllegalArgumentException if the request threw it
-  static <T> Optional<T> send(Path folder, FolderRequest<T> request) throws IOException {
-    SocketChannel connection;
-    try {
-      connection = withAddress(folder, SocketChannel::open);
-    } catch (SocketException e) {
+  static <T> Optional<T> send(Path folder, ProcessEnvironment user, FolderRequest<T> request)
+      throws IOException {
+    Optional<SocketChannel> found = connect(folder, user);
+    if (found.isEmpty()) {
       return Optional.empty();
     }
     Status status;
     String message;
-    try (connection) {
+    try (SocketChannel connection = found.get()) {
       request.write(new DataOutputStream(Channels.newOutputStream(connection)));
       connection.shutdownOutput(); // so that an incompatible build does not wait for more
       var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(connection)));
@@ -169,6 +187,18 @@ final class ControlChannel implements AutoCloseable {
       throw new IllegalArgumentException(message);
     }
     throw new IOException(message);
+  }
+
+  private static Optional<SocketChannel> connect(Path folder, ProcessEnvironment user)
+      throws IOException {
+    if (user.system() != OperatingSystem.WINDOWS) {
+      try {
+        return Optional.of(withAddress(folder, SocketChannel::open));
+      } catch (SocketException e) {
+        // No sync is running, or its file system has no sockets.
+      }
+    }
+    return new LoopbackSocket(folder, user).connect();
   }
 
   /// Interrupts the requests in progress and waits for them to end.

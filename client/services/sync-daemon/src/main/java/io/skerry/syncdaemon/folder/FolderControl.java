@@ -89,7 +89,7 @@ public final class FolderControl {
   }
 
   private <T> Optional<T> send(FolderRequest<T> request) throws IOException {
-    return waiting.cancellable(() -> ControlChannel.send(settings.folder(), request));
+    return waiting.cancellable(() -> ControlChannel.send(settings.folder(), user, request));
   }
 
   private SyncReport decide(FolderRequest.Decide request) throws IOException {

@@ -1,5 +1,6 @@
 package io.skerry.syncdaemon.jobs;
 
+import io.skerry.proto.files.OperatingSystem;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;
@@ -22,9 +23,11 @@ public record Job(
     Optional<Duration> every,
     boolean paused) {
   /// Returns whether a name has up to 48 letters, digits, `_`, `.` or `-`, and starts with neither
-  /// of the last two.
+  /// of the last two. On Windows, it must not be a device name or end with a dot.
   public static boolean isValidName(String name) {
-    return name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}._-]{0,47}");
+    return name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}._-]{0,47}")
+        && !(OperatingSystem.current() == OperatingSystem.WINDOWS
+            && name.matches("(?i)(con|prn|aux|nul|com\\p{N}|lpt\\p{N})(\\..*)?|.*\\."));
   }
 
   /// Returns the status in the form that the cluster records.

@@ -1,12 +1,13 @@
 package io.skerry.syncdaemon.jobs;
 
 import io.skerry.client.spi.ControlCharacters;
-import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -35,7 +36,11 @@ public final class JobLog {
 
   void append(String level, String message) throws IOException {
     if (size() >= FILE_BYTES) {
-      DurableFiles.renameWithoutSync(current, previous);
+      try {
+        Files.move(current, previous, StandardCopyOption.ATOMIC_MOVE);
+      } catch (FileSystemException e) {
+        // On Windows, a viewer may keep either file open. The next line tries again.
+      }
     }
     String line =
         Instant.now().truncatedTo(ChronoUnit.SECONDS)

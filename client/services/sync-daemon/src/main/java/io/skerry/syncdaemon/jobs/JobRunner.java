@@ -32,6 +32,7 @@ final class JobRunner implements ContinuousSync.Listener {
   private final JobStore store;
   private final Job job;
   private final JobReporter reporter;
+  private final Alerts alerts;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Thread thread = Thread.ofPlatform().daemon().name("sync-job").unstarted(this::run);
   private volatile @Nullable ContinuousSync sync;
@@ -42,7 +43,8 @@ final class JobRunner implements ContinuousSync.Listener {
   private long uploadedBytes;
   private long downloadedBytes;
 
-  JobRunner(ProcessEnvironment user, Job job, JobOutput output) {
+  JobRunner(ProcessEnvironment user, Job job, JobOutput output, Alerts alerts) {
+    this.alerts = alerts;
     this.user = user;
     this.output = output;
     this.job = job;
@@ -113,6 +115,7 @@ final class JobRunner implements ContinuousSync.Listener {
         opened.run();
       }
     } catch (IOException | RuntimeException | Error e) {
+      failed(e);
       status(status.withState(SyncStatus.State.FAILED, FailureText.describe(e)));
     }
     sync = null;
@@ -156,6 +159,7 @@ final class JobRunner implements ContinuousSync.Listener {
 
   @Override
   public synchronized void passed(SyncReport report) {
+    alerts.passed(job, report.problems());
     backoffSeconds = 1;
     uploadedBytes += report.uploaded().bytes();
     downloadedBytes += report.downloaded().bytes();
@@ -181,6 +185,18 @@ final class JobRunner implements ContinuousSync.Listener {
   @Override
   public void conflict(Conflict conflict) {
     log("warning", SyncText.conflict(conflict));
+  }
+
+  @Override
+  public void unresolved(List<Conflict> conflicts) {
+    alerts.unresolved(job, conflicts);
+  }
+
+  @Override
+  public void failed(Throwable failure) {
+    if (stopped.getCount() > 0) {
+      alerts.failed(job, failure);
+    }
   }
 
   @Override

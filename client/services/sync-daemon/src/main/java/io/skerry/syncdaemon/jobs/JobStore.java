@@ -5,7 +5,6 @@ import io.skerry.client.spi.FailureText;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.PrivateFiles;
-import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -63,9 +63,25 @@ record JobStore(Path root) {
         "a sync daemon is already running for " + root);
   }
 
-  /// Written by the daemon once it holds its lock and handles signals.
-  PidFile daemonPid() {
-    return new PidFile(root.resolve("daemon.pid"));
+  /// The daemon stops when this file appears. Windows has no signal for that.
+  Path stopRequest() {
+    return root.resolve("daemon.stop");
+  }
+
+  /// Returns what [#writeAnnounced] has stored; nothing if it is unreadable.
+  Set<String> announced() {
+    try {
+      return load(root.resolve("notified")).stringPropertyNames();
+    } catch (IOException | IllegalArgumentException e) {
+      return Set.of();
+    }
+  }
+
+  /// Stores the conditions of which the user has been notified.
+  void writeAnnounced(Set<String> conditions) throws IOException {
+    Properties values = new Properties();
+    conditions.forEach(condition -> values.setProperty(condition, ""));
+    DurableFiles.replaceWithoutSync(root.resolve("notified"), text(values), FileProtection.PRIVATE);
   }
 
   boolean isDaemonRunning() throws IOException {

@@ -8,6 +8,7 @@ import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
 import java.io.IOException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,12 @@ public final class LocalJobs {
   ///
   /// @throws IOException if its definition is unreadable
   public Optional<Job> named(String name) throws IOException {
-    return store.contains(name) ? store.read(name) : Optional.empty();
+    if (!store.contains(name)) {
+      return Optional.empty();
+    }
+    // A file system that ignores case also finds the job under another spelling.
+    Path file = store.definitions().resolve(name).toRealPath(LinkOption.NOFOLLOW_LINKS);
+    return store.read(String.valueOf(file.getFileName()));
   }
 
   /// Returns the job of a folder, after resolving symbolic links.

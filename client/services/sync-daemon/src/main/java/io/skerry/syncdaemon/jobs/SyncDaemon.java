@@ -1,8 +1,12 @@
 package io.skerry.syncdaemon.jobs;
 
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.syncdaemon.desktop.DaemonLaunch;
 import java.io.Closeable;
+import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
@@ -21,10 +25,13 @@ public final class SyncDaemon implements Closeable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
+  private static final long MAX_OUTPUT_BYTES = 1 << 20;
+
   private final ProcessEnvironment user;
   private final JobOutput output;
   private final JobStore store;
   private final Closeable lock;
+  private final Alerts alerts;
   private final Map<Job, JobRunner> runners = new ConcurrentHashMap<>();
   private List<String> errors = List.of();
 
@@ -33,6 +40,7 @@ public final class SyncDaemon implements Closeable {
     this.output = output;
     store = JobStore.of(user);
     lock = store.lockDaemon();
+    alerts = new Alerts(store.announced(), System::nanoTime);
   }
 
   /// Becomes the user's daemon until [#close].
@@ -42,22 +50,28 @@ public final class SyncDaemon implements Closeable {
     return new SyncDaemon(user, output);
   }
 
-  /// Runs the jobs until the calling thread is interrupted, and then waits for them to stop. From
-  /// this call on, [DaemonControl#stop] may send SIGTERM to the process.
+  /// Runs the jobs until the calling thread is interrupted or a process calls [DaemonControl#stop],
+  /// and then waits for them to stop.
   ///
-  /// @throws InterruptedException after a second interrupt
+  /// @throws InterruptedException if that wait is interrupted
   public void run() throws IOException, InterruptedException {
-    store.daemonPid().write(ProcessHandle.current().pid());
+    Files.deleteIfExists(store.stopRequest());
     output.note("running the sync jobs in " + store.root());
+    Thread notifications =
+        Thread.ofPlatform().daemon().name("sync-notify").start(new AlertSender(user, alerts));
     try {
       watch();
     } finally {
+      output.note("stopping");
+      notifications.interrupt();
       runners.values().forEach(JobRunner::stop);
+      long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
       for (JobRunner runner : runners.values()) {
-        if (!runner.awaitStopped(STOP_TIMEOUT)) {
+        if (!runner.awaitStopped(Duration.ofNanos(deadline - System.nanoTime()))) {
           output.error(runner.sample().name() + " did not stop in time");
         }
       }
+      boolean _ = notifications.join(STOP_TIMEOUT);
     }
   }
 
@@ -72,8 +86,10 @@ public final class SyncDaemon implements Closeable {
           .definitions()
           .register(
               events, StandardWatchEventKinds.ENTRY_CREATE, StandardWatchEventKinds.ENTRY_DELETE);
-      while (true) {
+      store.root().register(events, StandardWatchEventKinds.ENTRY_CREATE);
+      while (!Files.exists(store.stopRequest())) {
         reload();
+        limitOutput();
         WatchKey key = events.poll(RELOAD_SECONDS, TimeUnit.SECONDS);
         if (key != null) {
           key.pollEvents();
@@ -81,7 +97,19 @@ public final class SyncDaemon implements Closeable {
         }
       }
     } catch (InterruptedException e) {
-      output.note("stopping");
+      // A signal has asked the daemon to stop.
+    }
+  }
+
+  /// Nothing else rotates the file to which a background daemon's output is appended.
+  private void limitOutput() {
+    File log = store.root().resolve(DaemonLaunch.LOG).toFile();
+    if (log.length() > MAX_OUTPUT_BYTES) {
+      try {
+        new FileOutputStream(log).close();
+      } catch (IOException e) {
+        // The next reload tries again.
+      }
     }
   }
 
@@ -97,9 +125,10 @@ public final class SyncDaemon implements Closeable {
             runner.stop();
           }
         });
+    alerts.retain(jobs);
     for (Job job : jobs) {
       if (!runners.containsKey(job)) {
-        JobRunner runner = new JobRunner(user, job, output);
+        JobRunner runner = new JobRunner(user, job, output, alerts);
         runners.put(job, runner);
         runner.start();
       }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.files.OperatingSystem;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Problem;
 import io.skerry.sync.SyncReport;
@@ -14,15 +16,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Sends requests through a real socket to a handler that returns prepared results.
+@ParameterizedClass
+@EnumSource(names = {"MACOS", "WINDOWS"})
 final class ControlChannelTest {
+  @Parameter OperatingSystem system = OperatingSystem.OTHER;
   @TempDir Path temporary = Path.of("");
 
   private final List<FolderRequest<?>> received = new CopyOnWriteArrayList<>();
@@ -32,6 +41,10 @@ final class ControlChannelTest {
     Path folder = temporary.resolve("f".repeat(120));
     Files.createDirectories(folder.resolve(FolderSync.STATE_DIRECTORY));
     return folder;
+  }
+
+  private ProcessEnvironment user() {
+    return new ProcessEnvironment(Map.of(), temporary, temporary, system);
   }
 
   /// @param response the result, or an exception to throw
@@ -50,11 +63,11 @@ final class ControlChannelTest {
             };
           }
         };
-    try (var _ = ControlChannel.listen(folder, handler, _ -> {})) {
+    try (var _ = ControlChannel.listen(folder, user(), handler, _ -> {})) {
       return Awaitility.await()
           .pollInterval(Duration.ofMillis(5))
           .dontCatchUncaughtExceptions()
-          .until(() -> ControlChannel.send(folder, request), Optional::isPresent)
+          .until(() -> ControlChannel.send(folder, user(), request), Optional::isPresent)
           .orElseThrow();
     }
   }
@@ -109,7 +122,14 @@ final class ControlChannelTest {
   }
 
   @Test
+  void folderThatCannotHaveASocketIsReachedThroughLoopback() throws IOException {
+    Files.createDirectories(folder().resolve(FolderSync.STATE_DIRECTORY).resolve("control/taken"));
+    assertEquals(List.of(), exchange(new FolderRequest.ListConflicts(), List.of()));
+  }
+
+  @Test
   void withoutAListenerNothingIsSent() throws IOException {
-    assertEquals(Optional.empty(), ControlChannel.send(folder(), new FolderRequest.Decide(false)));
+    assertEquals(
+        Optional.empty(), ControlChannel.send(folder(), user(), new FolderRequest.Decide(false)));
   }
 }

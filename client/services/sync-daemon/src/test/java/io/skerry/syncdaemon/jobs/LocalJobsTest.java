@@ -122,7 +122,7 @@ final class LocalJobsTest {
   void onlyOneDaemonRunsAtATime() throws IOException {
     DaemonControl control = new DaemonControl(user(), Optional.empty());
     try (var _ = SyncDaemon.open(user(), SILENT)) {
-      assertEquals(DaemonControl.Started.ALREADY_RUNNING, control.start());
+      assertTrue(control.start().wasRunning());
       assertThrows(IOException.class, () -> SyncDaemon.open(user(), SILENT));
     }
     assertFalse(control.isRunning());

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
     header = "Run your sync jobs in the foreground.",
     description =
         "Changes to the jobs take effect without a restart. To run the daemon in the background,"
-            + " use skerry sync start.",
+            + " use skerry sync start. To turn off its desktop notifications, add"
+            + " \"notifications: false\" to the configuration file.",
     footer = {"  skerry sync daemon", "  skerry sync daemon --metrics-port 9452"})
 final class SyncDaemonCommand extends Subcommand {
   @Option(

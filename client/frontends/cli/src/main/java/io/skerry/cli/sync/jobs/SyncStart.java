@@ -3,9 +3,10 @@ package io.skerry.cli.sync.jobs;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.proto.files.OperatingSystem;
 import io.skerry.syncdaemon.jobs.DaemonControl;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /// Starts the daemon unless it is running.
@@ -13,8 +14,9 @@ import picocli.CommandLine.Command;
     name = "start",
     header = "Start the sync daemon in the background.",
     description =
-        "Enables the systemd user unit skerry-sync if it is available. Otherwise starts a process"
-            + " that outlives the terminal, but not a reboot.",
+        "The daemon also starts at each login: as the systemd user unit skerry-sync, a launchd"
+            + " agent or a Windows startup app. If that is unavailable, it outlives the terminal,"
+            + " but not a reboot.",
     footer = "  skerry sync start")
 final class SyncStart extends Subcommand {
   @Override
@@ -25,24 +27,23 @@ final class SyncStart extends Subcommand {
 
   /// Starts the daemon, and tells the user what happens after a reboot.
   static void start(CommandContext context) throws IOException {
-    String stop = "to stop it, run: " + context.command() + " sync stop";
-    List<String> notes =
-        switch (JobSubcommand.daemon(context).start()) {
-          case ALREADY_RUNNING -> List.of("the sync daemon is already running");
-          case SYSTEMD ->
-              List.of(
-                  "started the sync daemon as the systemd user unit " + DaemonControl.UNIT,
-                  "after a reboot it starts again when you log in; to start it at boot, run:"
-                      + " loginctl enable-linger",
-                  stop);
-          case DETACHED ->
-              List.of(
-                  "started the sync daemon in the background",
-                  "it will not come back after a reboot; then run: "
-                      + context.command()
-                      + " sync start",
-                  stop);
-        };
-    notes.forEach(context.terminal()::note);
+    Terminal terminal = context.terminal();
+    DaemonControl.Outcome outcome = JobSubcommand.daemon(context).start();
+    if (outcome.wasRunning()) {
+      terminal.note("the sync daemon is already running");
+      return;
+    }
+    if (outcome.autostart().isPresent()) {
+      boolean systemd = context.processEnvironment().system() == OperatingSystem.LINUX;
+      terminal.note("started the sync daemon as " + outcome.autostart().get());
+      terminal.note(
+          "after a reboot it starts again when you log in"
+              + (systemd ? "; to start it at boot, run: loginctl enable-linger" : ""));
+    } else {
+      terminal.note("started the sync daemon in the background");
+      terminal.note(
+          "it will not come back after a reboot; then run: " + context.command() + " sync start");
+    }
+    terminal.note("to stop it, run: " + context.command() + " sync stop");
   }
 }

@@ -10,15 +10,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "stop",
     header = "Stop the sync daemon.",
-    description = "Also disables its systemd user unit. The jobs continue after skerry sync start.",
+    description = "It no longer starts at login. The jobs continue after skerry sync start.",
     footer = "  skerry sync stop")
 final class SyncStop extends Subcommand {
   @Override
   public Integer call() throws IOException {
-    DaemonControl.Stopped result = JobSubcommand.daemon(context()).stop();
-    if (result.disabledUnit()) {
-      terminal().note("disabled the systemd user unit " + DaemonControl.UNIT);
-    }
+    DaemonControl.Outcome result = JobSubcommand.daemon(context()).stop();
+    result.autostart().ifPresent(it -> terminal().note("disabled " + it));
     terminal()
         .note(result.wasRunning() ? "stopped the sync daemon" : "the sync daemon is not running");
     return ExitCode.DONE;
