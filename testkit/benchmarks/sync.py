@@ -20,7 +20,7 @@ from xml.etree import ElementTree
 from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, build_caches, distant_site, generate_tree, generated_path,
                      isolated, log_of, measure, memory_mib, parse_options, record, run, sizes, spawn, wait_for)
 
-SERVER_PORTS = dict(skerry=9400, baseline=9500)
+SERVER_PORTS = dict(skerry=9400, baseline=9500, portable=9600)
 
 
 def loopback_mib():
@@ -34,7 +34,8 @@ def cpu_seconds(process):
 
 def launcher(build):
     program = options.baseline / "bin/skerry" if build == "baseline" else SKERRY
-    return "env", f"SKERRY_DIR={scratch}/server-{build}", f"XDG_STATE_HOME={scratch}/state-{build}", program
+    return ("env", f"SKERRY_DIR={scratch}/server-{build}", f"XDG_STATE_HOME={scratch}/state-{build}",
+            f"SKERRY_PORTABLE={int(build == 'portable')}", program)
 
 
 class Pair(contextlib.ExitStack):
@@ -106,6 +107,10 @@ class WatchingSkerry(Skerry):
 
 class Baseline(Skerry):
     name = build = "baseline"
+
+
+class Portable(Skerry):
+    name = build = "portable"
 
 
 class WatchingBaseline(WatchingSkerry):
@@ -223,7 +228,7 @@ def first_sync(pair, title):
         os.sync()
         with measure(f"{title}, {size}, s", pair):
             (pair.home / "new").rename(pair.a / "data")
-            if type(pair) not in (Skerry, Baseline):
+            if type(pair) not in (Skerry, Baseline, Portable):
                 pair.propagate(files)
                 return
             for folder, way in zip(pair.folders, ("upload", "download")):
@@ -232,10 +237,10 @@ def first_sync(pair, title):
 
 
 def first():
-    for system in selected(Skerry, Baseline):
+    for system in selected(Skerry, Baseline, Portable):
         first_sync(system(), "first sync, cold server")
     for _ in range(options.rounds):
-        for system in selected(Skerry, Baseline, Syncthing, WatchingSkerry, WatchingBaseline, Unison):
+        for system in selected(Skerry, Baseline, Portable, Syncthing, WatchingSkerry, WatchingBaseline, Unison):
             first_sync(system(), "first sync")
 
 
@@ -305,7 +310,7 @@ def delta():
 def large():
     count = options.large_files
     tree = generate_tree(scratch, count)
-    for system in selected(Skerry, Baseline, Unison, Syncthing):
+    for system in selected(Skerry, Baseline, Portable, Unison, Syncthing):
         with system() as pair:
             pair.preload(tree)
             os.sync()
@@ -322,7 +327,7 @@ def large():
 
 
 SECTIONS = {section.__name__: section for section in (first, wan, latency, delta, memory, large)}
-options = parse_options(__doc__, list(SECTIONS), ["skerry", "syncthing", "unison"], [
+options = parse_options(__doc__, list(SECTIONS), ["skerry", "portable", "syncthing", "unison"], [
     ("files", 10_000, "real files in the first sync"),
     ("large-files", 100_000, "files in the memory and large sections"),
     ("size-mib", 1024, "size of the file in the delta section"),
@@ -333,7 +338,7 @@ options = parse_options(__doc__, list(SECTIONS), ["skerry", "syncthing", "unison
     ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
 ], baseline=True)
 programs = ["ss", "nsenter", *["time"] * ("memory" in options.sections),
-            *(SKERRY if name == "skerry" else name for name in options.systems)]
+            *(SKERRY if name in SERVER_PORTS else name for name in options.systems)]
 with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (stack, scratch):
     os.environ["UNISON"] = str(scratch / "unison")
     if options.baseline:

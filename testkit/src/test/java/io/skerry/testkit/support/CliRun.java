@@ -24,7 +24,12 @@ import java.util.Optional;
 /// Runs CLI commands in this JVM against a test cluster.
 ///
 /// @param home the home and working directory, which contains the client configuration
-public record CliRun(Path home) {
+/// @param environment the environment variables of commands that run in this JVM
+public record CliRun(Path home, Map<String, String> environment) {
+  public CliRun(Path home) {
+    this(home, Map.of());
+  }
+
   /// The exit code and output of a command.
   public record Result(int exitCode, String out, String err) {
     public List<String> errorLines() {
@@ -84,7 +89,7 @@ public record CliRun(Path home) {
         new CommandContext(
             new GlobalOptions(),
             new Terminal(out, err, false),
-            Map.of(),
+            environment,
             home,
             home,
             Optional.empty());

@@ -106,6 +106,33 @@ class SyncCommandTest {
   }
 
   @Test
+  void aColleagueWithThePortableBackendSharesAFolder(LocalCluster cluster) throws IOException {
+    Path other = CliRun.of(cluster, home.resolve("bob"), List.of("bob")).home();
+    CliRun bob = new CliRun(other, Map.of("SKERRY_PORTABLE", "1"));
+    write("a/d/plan", "alice");
+    Files.createSymbolicLink(home.resolve("a/latest"), Path.of("d"));
+    run("sync a @");
+    run("share add @ bob --write");
+    bob.succeed(words("sync b @"));
+    write("bob/b/latest/plan", "bob");
+    write("bob/b/.DS_Store", "view");
+    bob.succeed(words("sync b @"));
+    write("bob/photos/Thumbs.db", "view");
+    write("bob/photos/one", "1");
+    bob.succeed(words("put -r photos @"));
+    bob.succeed(words("get -r @ copy"));
+    assertEquals(2, bob.run(List.of(words("get -r --owners @ owned"))).exitCode());
+    run("sync a @");
+    for (String folder : List.of("a", "bob/copy")) {
+      assertEquals("bob1", read(folder + "/latest/plan") + read(folder + "/photos/one"));
+      assertFalse(exists(folder + "/.DS_Store") || exists(folder + "/photos/Thumbs.db"));
+    }
+    bob.succeed(words("sync ignore b !.DS_Store"));
+    bob.succeed(words("sync b @"));
+    assertEquals("view", run("cat @/.DS_Store"));
+  }
+
+  @Test
   void aFailedFirstUseLeavesNothingBehind() throws IOException {
     write("a/f", "1");
     fails(1, "sync typo/b @", "neither");

@@ -27,8 +27,9 @@ public final class RepositoryLayout {
           ".svn", List.of("wc.db", "pristine"),
           ".bzr", List.of("branch-format", "repository/pack-names"));
 
+  /// On macOS and Windows, Git finds these files in any case.
   private static final Pattern COMMANDS =
-      Pattern.compile("(?s)(^|/)(\\.git/(modules/.+/)?(config|hooks/[^/]+)|\\.hg/hgrc)\\z");
+      Pattern.compile("(?si)(^|/)(\\.git/(modules/.+/)?(config|hooks/[^/]+)|\\.hg/hgrc)\\z");
 
   private static final int GIT_SIGNATURE = 0x44495243;
   private static final int GIT_STAT_BYTES = 40;
