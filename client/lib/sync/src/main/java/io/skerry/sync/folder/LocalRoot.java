@@ -30,7 +30,8 @@ final class LocalRoot {
 
   /// Returns the mode for a new directory in the cluster that receives the contents of `folder`.
   static int mode(Path folder) throws IOException {
-    return (FileStat.read(folder).mode() & 0777) | 0700;
+    int stored = PortableFiles.hasModes(folder) ? 0777 : FileStat.usualMode(/* directory= */ true);
+    return (FileStat.read(folder).mode() & stored) | 0700;
   }
 
   /// Creates `folder` and its parents, granting others no more than `source` does.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Decodes names, and compares them on disks that accept several spellings of one name.
 public final class FileNames {
@@ -99,6 +100,11 @@ public final class FileNames {
         .replaceAll("")
         .toUpperCase(Locale.ROOT)
         .toLowerCase(Locale.ROOT);
+  }
+
+  /// Applies [#fold] to each name of a path.
+  public static String foldPath(String path) {
+    return Arrays.stream(path.split("/", -1)).map(FileNames::fold).collect(Collectors.joining("/"));
   }
 
   /// Returns whether a name is in Unicode's composed form, NFC.

@@ -43,6 +43,12 @@ public final class PortableFiles {
   /// The pauses before further attempts at a file that is in use, in milliseconds.
   private static final List<Integer> RETRY_MILLIS = List.of(10, 40, 150);
 
+  /// The types of disks on which all files have the same mode. FUSE drivers for exFAT and NTFS have
+  /// the last one.
+  private static final Set<String> WITHOUT_MODES = Set.of("vfat", "msdos", "exfat", "fuseblk");
+
+  private static final Instant EARLIEST_ON_FAT = Instant.parse("1980-01-02T00:00:00Z");
+
   private static volatile OptionalInt userId = OptionalInt.empty();
 
   private PortableFiles() {}
@@ -104,6 +110,16 @@ public final class PortableFiles {
     return userId.getAsInt();
   }
 
+  /// Returns whether the disk of a directory stores modes, judging by its type.
+  public static boolean hasModes(Path directory) {
+    try {
+      return FileStat.isUnix(directory)
+          && !WITHOUT_MODES.contains(Files.getFileStore(directory).type());
+    } catch (IOException e) {
+      return true; // no mount table, as in a chroot
+    }
+  }
+
   /// Returns the attributes that give a new entry a mode, less the umask, where there are modes.
   public static FileAttribute<?>[] creationMode(Path path, int mode) {
     return FileStat.isUnix(path)
@@ -134,6 +150,18 @@ public final class PortableFiles {
 
   /// Sets the times that are present. Does not follow a link.
   public static void setTimes(Path path, Optional<Instant> mtime, Optional<Instant> atime)
+      throws IOException {
+    try {
+      setExactTimes(path, mtime, atime);
+    } catch (FileSystemException e) {
+      if (!isWindows(path) || mtime.filter(EARLIEST_ON_FAT::isAfter).isEmpty()) {
+        throw e;
+      }
+      setExactTimes(path, Optional.of(EARLIEST_ON_FAT), Optional.empty());
+    }
+  }
+
+  private static void setExactTimes(Path path, Optional<Instant> mtime, Optional<Instant> atime)
       throws IOException {
     BasicFileAttributeView view =
         Files.getFileAttributeView(path, BasicFileAttributeView.class, NOFOLLOW_LINKS);

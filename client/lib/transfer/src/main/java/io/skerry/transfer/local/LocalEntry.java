@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +52,6 @@ final class LocalEntry implements Entry {
           0120000,
           FileType.SOCKET,
           0140000);
-
-  /// The types of disks on which all files have the same mode. FUSE drivers for exFAT and NTFS have
-  /// the last one.
-  private static final Set<String> WITHOUT_MODES = Set.of("vfat", "msdos", "exfat", "fuseblk");
 
   /// Whether each device has modes. Asking the system takes milliseconds.
   private static final Map<Long, Boolean> HAS_MODES = new ConcurrentHashMap<>();
@@ -131,16 +126,10 @@ final class LocalEntry implements Entry {
 
   @Override
   public boolean hasMode() {
-    return status.isUnix() && HAS_MODES.computeIfAbsent(status.device(), device -> storesModes());
-  }
-
-  private boolean storesModes() {
-    try {
-      Path inside = isDirectory() ? file : file.resolveSibling(".");
-      return !WITHOUT_MODES.contains(Files.getFileStore(inside).type());
-    } catch (IOException e) {
-      return true; // no mount table, as in a chroot
-    }
+    return status.isUnix()
+        && HAS_MODES.computeIfAbsent(
+            status.device(),
+            device -> PortableFiles.hasModes(isDirectory() ? file : file.resolveSibling(".")));
   }
 
   @Override
@@ -190,6 +179,9 @@ final class LocalEntry implements Entry {
   public EntryAttributes attributes(Losses omitted) throws IOException {
     if (isDevice() && disk.backend() == DiskBackend.PORTABLE) {
       throw new FileSystemException(path(), null, "copying a device requires Linux");
+    }
+    if (isSpecial() && !status.isUnix()) {
+      throw new FileSystemException(path(), null, "cannot copy a junction or other reparse point");
     }
     Map<String, byte[]> xattrs = disk.readXattrs(file, status, omitted);
     List<AclEntry> acl = decodeAcl(xattrs.remove(PosixAcl.ACCESS));

@@ -26,6 +26,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -39,11 +40,16 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// An entry gets its name atomically once it is complete. Like `cp`, the store does not wait for it
 /// to reach the disk.
 public final class LocalStore implements Store, Closeable {
+  private static final int MAX_LISTINGS = 64;
+
   private final LocalDisk disk;
   private final ProtectedPaths protectedPaths;
   private final AbandonedFiles abandoned;
   private final boolean keepBesideTarget;
   private final Set<PartialFile> unfinished = ConcurrentHashMap.newKeySet();
+
+  /// The names in recent directories of a disk that ignores case.
+  private final Map<Path, Set<String>> listings = new ConcurrentHashMap<>();
 
   /// Held for reading while a temporary name exists that is not in `unfinished`.
   private final ReadWriteLock closing = new ReentrantReadWriteLock();
@@ -106,10 +112,20 @@ public final class LocalStore implements Store, Closeable {
   }
 
   /// Keeps two sources whose names a disk treats as equal from being merged or overwritten.
-  private static void requireExact(Path existing) throws IOException {
+  private void requireExact(Path existing) throws IOException {
     Path parent = existing.getParent();
     String name = String.valueOf(existing.getFileName());
-    if (parent != null && !FileNames.isExact(new PathDirectory(parent), name)) {
+    if (parent == null
+        || listings.getOrDefault(parent, Set.of()).contains(name)
+        || !FileNames.isAmbiguous(new PathDirectory(parent), name)) {
+      return;
+    }
+    Set<String> names = Set.copyOf(new PathDirectory(parent).names());
+    if (listings.size() >= MAX_LISTINGS) {
+      listings.clear();
+    }
+    listings.put(parent, names);
+    if (!names.contains(name)) {
       throw new FileSystemException(textOf(existing), null, FileNames.COLLISION);
     }
   }
@@ -126,7 +142,8 @@ public final class LocalStore implements Store, Closeable {
       throw new FileSystemException(
           target.path(), null, "reserved for Skerry's own files; download to another directory");
     }
-    return !path.endsWith(TrustStore.FOLDER_ID) && PartialName.parse(path).isEmpty();
+    return !FileNames.foldPath(textOf(path)).endsWith("/" + TrustStore.FOLDER_ID)
+        && PartialName.parse(path).isEmpty();
   }
 
   @Override

@@ -63,6 +63,11 @@ public interface Endpoint extends Closeable {
     return true;
   }
 
+  /// Returns whether programs find an entry under other spellings of its name.
+  default boolean ignoresCase() {
+    return false;
+  }
+
   /// Returns hints for all changes between `cursor` and this call, including the engine's own. Does
   /// not wait for new changes.
   ///

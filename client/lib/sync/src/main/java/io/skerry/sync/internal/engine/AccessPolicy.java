@@ -7,6 +7,7 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.ConflictName;
+import io.skerry.sync.internal.plan.Departures;
 import io.skerry.sync.internal.plan.Entries;
 import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.ItemTree;
@@ -15,6 +16,7 @@ import io.skerry.sync.internal.plan.Move;
 import io.skerry.sync.internal.plan.Step;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +44,7 @@ final class AccessPolicy {
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
   private final Map<Location, Reach> reaches = new ConcurrentHashMap<>();
 
-  /// The items whose base has an inode that is no longer there.
-  private final Map<Inode, Item> departed = new HashMap<>();
+  private final Map<Side, Departures> departed = new EnumMap<>(Side.class);
 
   /// By the path of a new local file, the restricted files that it may replace. Computed on demand.
   private @Nullable Map<String, List<Item>> lookalikes;
@@ -61,8 +62,6 @@ final class AccessPolicy {
     }
   }
 
-  private record Inode(Side side, long id) {}
-
   AccessPolicy(
       PairContext pair, PassTracker tracker, ContentHasher reader, Restrictions restrictions) {
     this.restrictions = restrictions;
@@ -75,15 +74,9 @@ final class AccessPolicy {
     tree = scanned;
     defaults.clear();
     reaches.clear();
-    departed.clear();
     lookalikes = null;
-    for (Item item : scanned.all()) {
-      for (Side side : Side.values()) {
-        long id = item.base().on(side).id();
-        if (id != 0 && id != item.on(side).id()) {
-          departed.put(new Inode(side, id), item);
-        }
-      }
+    for (Side side : Side.values()) {
+      departed.put(side, new Departures(scanned, side));
     }
   }
 
@@ -157,7 +150,7 @@ final class AccessPolicy {
     items.addAll(tree.descendants(conflict.path()));
     for (Item item : items) {
       Entry local = item.on(Side.LOCAL);
-      Item origin = origin(Side.LOCAL, local).orElse(null);
+      Item origin = origin(Side.LOCAL, item).orElse(null);
       if (origin != null && !local.attributes().hasOwner() && hasOwnAcl(origin)) {
         restrictions.addLost(
             path + item.path().substring(conflict.path().length()), local.isDirectory());
@@ -326,12 +319,11 @@ final class AccessPolicy {
 
   /// Returns the item at which the source of a step was last synchronized, if it has moved.
   private Optional<Item> origin(Step step) {
-    return origin(step.target().other(), step.source());
+    return origin(step.target().other(), step.item());
   }
 
-  private Optional<Item> origin(Side side, Entry entry) {
-    return Optional.ofNullable(departed.get(new Inode(side, entry.id())))
-        .filter(item -> item.base().on(side).type() == entry.type());
+  private Optional<Item> origin(Side side, Item item) {
+    return Optional.ofNullable(departed.get(side)).flatMap(all -> all.originOf(item));
   }
 
   /// Returns whether a move must be a copy, so that the entry inherits the default ACL of its new
@@ -410,7 +402,7 @@ final class AccessPolicy {
               .toList();
       Destinations destinations =
           new Destinations(pair, reader, Side.LOCAL, created, item -> false);
-      for (Item old : departed.values()) {
+      for (Item old : departed.values().stream().flatMap(it -> it.all().stream()).toList()) {
         Attributes remote = old.on(Side.REMOTE).attributes();
         if (old.on(Side.REMOTE).isFile()
             && !old.on(Side.LOCAL).isFile()

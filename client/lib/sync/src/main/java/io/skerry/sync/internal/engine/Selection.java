@@ -11,6 +11,7 @@ import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.IgnoreRules.Verdict;
 import io.skerry.sync.internal.plan.ConflictName;
+import io.skerry.transfer.disk.FileNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +31,7 @@ final class Selection {
   private final PairContext pair;
   private final String deviceText;
   private final IgnoreRules device;
+  private final IgnoreRules foldedDevice;
 
   /// The conflict copies of ignore files.
   private final Set<String> copies;
@@ -41,6 +43,9 @@ final class Selection {
     this.pair = pair;
     this.deviceText = deviceText;
     this.device = new IgnoreRules(directory -> List.of(directory.isEmpty() ? deviceText : ""));
+    this.foldedDevice =
+        new IgnoreRules(
+            directory -> List.of(directory.isEmpty() ? FileNames.foldPath(deviceText) : ""));
     this.copies = copies;
   }
 
@@ -198,7 +203,7 @@ final class Selection {
 
   /// Returns whether an excluded entry owes that to an ignore file, which others can change.
   boolean isExcludedBySharedRule(String path, Entry entry) throws IOException {
-    return isInSubtrees(path) && device.verdict(path, mayBeDirectory(entry)) == Verdict.NONE;
+    return isInSubtrees(path) && deviceVerdict(path, entry) == Verdict.NONE;
   }
 
   /// Returns what the rules say about an entry itself.
@@ -206,7 +211,7 @@ final class Selection {
     if (!isInSubtrees(path)) {
       return Verdict.IGNORED;
     }
-    Verdict result = device.verdict(path, mayBeDirectory(entry));
+    Verdict result = deviceVerdict(path, entry);
     if (result == Verdict.NONE) {
       for (IgnoreRules rules : shared) {
         Verdict verdict = rules.verdict(path, mayBeDirectory(entry));
@@ -214,6 +219,16 @@ final class Selection {
       }
     }
     return result;
+  }
+
+  /// Another user must not evade a rule for `.git/hooks` with `.git/Hooks`, if Git would use that.
+  private Verdict deviceVerdict(String path, Entry entry) throws IOException {
+    Verdict exact = device.verdict(path, mayBeDirectory(entry));
+    if (exact != Verdict.NONE || deviceText.isEmpty() || !pair.local().ignoresCase()) {
+      return exact;
+    }
+    Verdict folded = foldedDevice.verdict(FileNames.foldPath(path), mayBeDirectory(entry));
+    return folded.excludes() ? folded : exact;
   }
 
   private static boolean mayBeDirectory(Entry entry) {

@@ -1,6 +1,5 @@
 package io.skerry.sync.internal.folder;
 
-import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
@@ -18,7 +17,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -271,8 +269,7 @@ final class ChangeBatch {
   private void checkStorable(String path) throws IOException {
     String name = TreePath.name(path);
     if (!FileNames.isComposed(name)
-        || (FileNames.mayBeAltered(name)
-            && tree.root().finds(STATE_DIRECTORY.toUpperCase(Locale.ROOT)))) {
+        || (FileNames.mayBeAltered(name) && tree.features().ignoresCase())) {
       LocalTrash.Batch probe = trash.begin();
       try {
         probe.directory().create(name).close();

@@ -157,6 +157,11 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   @Override
+  public boolean ignoresCase() {
+    return tree != null && tree.features().ignoresCase();
+  }
+
+  @Override
   public boolean storesLinks() {
     return tree == null || tree.features().links();
   }

@@ -14,6 +14,7 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,20 +40,24 @@ final class FolderTree {
 
   private volatile Features features;
 
-  /// What a disk can store besides files and directories.
-  record Features(boolean modes, boolean links) {}
+  /// What a disk stores besides files and directories, and how it compares names.
+  record Features(boolean modes, boolean links, boolean ignoresCase) {}
 
   FolderTree(Descriptor root) throws IOException {
     this.root = root;
     Stat state = root.status(STATE_DIRECTORY);
     // An estimate that needs no write: the state directory was given this mode.
     boolean modes = root.status().isUnix() && (!state.exists() || (state.mode() & 0777) == 0700);
-    this.features = new Features(modes, modes);
+    this.features = new Features(modes, modes, ignoresCase());
     this.rootStatus = root.status();
   }
 
   Descriptor root() {
     return root;
+  }
+
+  private boolean ignoresCase() throws IOException {
+    return root.finds(STATE_DIRECTORY.toUpperCase(Locale.ROOT));
   }
 
   /// Returns the status that the root had when it was opened.
@@ -87,7 +92,7 @@ final class FolderTree {
       links = false;
     }
     directory.remove(PROBE);
-    features = new Features(modes, links);
+    features = new Features(modes, links, ignoresCase());
   }
 
   /// Returns whether a name is a spelling of the state directory.

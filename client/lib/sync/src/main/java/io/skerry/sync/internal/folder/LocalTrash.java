@@ -15,10 +15,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,6 +38,10 @@ final class LocalTrash {
   static final String STAGING = "staging";
   static final String KEPT = "kept";
   private static final String MERGE = "-merge";
+
+  /// Starts the name of an empty file in a batch that only awaits its rename. The bytes follow.
+  private static final String SETTLED = "settled-";
+
   private static final Duration MAX_AGE = Duration.ofDays(30);
   private static final long MAX_BYTES = 1L << 30;
   private static final long OVERHEAD_BYTES = 4096;
@@ -55,7 +61,10 @@ final class LocalTrash {
   private final FlushSet changed;
   private final String device;
   private final Consumer<String> notices;
-  private final Set<String> unfinished = new HashSet<>();
+
+  /// The batches in `staging` that are not in use, with the slots that are known to be completed.
+  private final Map<String, Set<Integer>> unfinished = new HashMap<>();
+
   private final Set<String> reported = new HashSet<>();
   private final NavigableMap<String, Long> sizes = new TreeMap<>();
   private long nextFullCheck = System.nanoTime();
@@ -70,7 +79,7 @@ final class LocalTrash {
     this.notices = notices;
     try (Descriptor staging = state.openOrCreateDirectory(STAGING);
         Descriptor kept = state.openOrCreateDirectory(KEPT)) {
-      unfinished.addAll(staging.names());
+      staging.names().forEach(name -> unfinished.put(name, Set.of()));
       for (String name : kept.names()) {
         if (BATCH_NAME.matcher(name).matches()) {
           sizes.put(name, Long.parseLong(name.substring(name.lastIndexOf('_') + 1)));
@@ -107,25 +116,52 @@ final class LocalTrash {
   /// @param completed the slots of the operations that have taken effect
   void finish(Batch batch, Set<Integer> completed) {
     try (Descriptor directory = batch.directory()) {
-      archive(batch.name(), settle(directory, completed));
-    } catch (IOException e) {
-      synchronized (this) {
-        unfinished.add(batch.name());
+      if (archiveOrMark(batch.name(), directory, settle(directory, completed))) {
+        return;
       }
+    } catch (IOException e) {
+      // Recovery reports the error if it persists.
+    }
+    synchronized (this) {
+      unfinished.put(batch.name(), Set.copyOf(completed));
     }
   }
 
   /// Finishes interrupted batches. Until this succeeds, a scan could find false deletions.
   synchronized void recover() throws IOException {
-    for (String name : List.copyOf(unfinished)) {
+    for (String name : List.copyOf(unfinished.keySet())) {
       try (Descriptor staging = state.openOrCreateDirectory(STAGING)) {
-        if (staging.status(name).isDirectory()) {
-          try (Descriptor batch = staging.openDirectory(name)) {
-            archive(name, withSpace(() -> settle(batch, Set.of())));
-          }
+        if (!staging.status(name).isDirectory() || recover(staging, name)) {
+          unfinished.remove(name);
         }
       }
-      unfinished.remove(name);
+    }
+  }
+
+  private boolean recover(Descriptor staging, String name) throws IOException {
+    try (Descriptor batch = staging.openDirectory(name)) {
+      for (String file : batch.names()) {
+        if (file.matches(SETTLED + "\\d{1,18}")) {
+          return archiveOrMark(name, batch, Long.parseLong(file.substring(SETTLED.length())));
+        }
+      }
+      Set<Integer> completed = unfinished.getOrDefault(name, Set.of());
+      return archiveOrMark(name, batch, withSpace(() -> settle(batch, completed)));
+    }
+  }
+
+  /// Returns false if a settled batch has to stay in `staging` for now. Windows does not rename a
+  /// directory while a file in it is open, and recovery must not undo the batch's deletions.
+  private boolean archiveOrMark(String name, Descriptor batch, long bytes) throws IOException {
+    try {
+      archive(name, bytes);
+      return true;
+    } catch (DiskException e) {
+      if (bytes > 0 && !batch.finds(SETTLED + bytes)) {
+        withSpace(() -> batch.create(SETTLED + bytes)).close();
+        batch.sync();
+      }
+      return false;
     }
   }
 
@@ -221,15 +257,16 @@ final class LocalTrash {
   void retain(String path, byte[] content) throws IOException {
     FolderTree.validate(path);
     Batch batch = begin(MERGE);
-    try (Descriptor directory = batch.directory();
-        Descriptor file = withSpace(() -> directory.create(Displacement.fileName(0, path)))) {
-      withSpace(DiskCall.of(() -> file.write(0, content)));
-      file.sync();
+    try (Descriptor directory = batch.directory()) {
+      try (Descriptor file = withSpace(() -> directory.create(Displacement.fileName(0, path)))) {
+        withSpace(DiskCall.of(() -> file.write(0, content)));
+        file.sync();
+      }
       directory.sync();
       archive(batch.name(), content.length + OVERHEAD_BYTES);
     } catch (IOException e) {
       synchronized (this) {
-        unfinished.add(batch.name());
+        unfinished.put(batch.name(), Set.of());
       }
       throw e;
     }

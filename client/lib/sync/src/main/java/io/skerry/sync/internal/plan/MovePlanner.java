@@ -115,22 +115,16 @@ public final class MovePlanner {
   }
 
   private static List<Move> candidates(ItemTree tree, Side source) {
-    Map<Long, Item> departed = new HashMap<>();
-    for (Item item : tree.all()) {
-      long id = item.base().on(source).id();
-      if (id != 0 && id != item.on(source).id()) {
-        departed.put(id, item);
-      }
-    }
+    Departures departed = new Departures(tree, source);
     List<Move> moves = new ArrayList<>();
     for (Item to : tree.all()) {
-      Item from = to.hasBase() ? null : departed.get(to.on(source).id());
+      Item from = to.hasBase() ? null : departed.originOf(to).orElse(null);
       // A new file under the old name is an editor's save with a backup: the name keeps its
       // history.
       if (from != null
           && (from.on(source).isAbsent()
               || from.isUnrelatedToBase(source)
-              || departed.containsKey(from.on(source).id()))) {
+              || departed.contains(from.on(source).id()))) {
         Move move = new Move(source.other(), from, to);
         if (isSameEntry(tree, move, source) && isPossible(tree, move)) {
           moves.add(move);

@@ -3,6 +3,7 @@ package io.skerry.sync.internal.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.transfer.disk.FileNames;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -27,9 +28,8 @@ public final class RepositoryLayout {
           ".svn", List.of("wc.db", "pristine"),
           ".bzr", List.of("branch-format", "repository/pack-names"));
 
-  /// On macOS and Windows, Git finds these files in any case.
   private static final Pattern COMMANDS =
-      Pattern.compile("(?si)(^|/)(\\.git/(modules/.+/)?(config|hooks/[^/]+)|\\.hg/hgrc)\\z");
+      Pattern.compile("(?s)(^|/)(\\.git/(modules/.+/)?(config|hooks/[^/]+)|\\.hg/hgrc)\\z");
 
   private static final int GIT_SIGNATURE = 0x44495243;
   private static final int GIT_STAT_BYTES = 40;
@@ -45,9 +45,9 @@ public final class RepositoryLayout {
     return Arrays.stream(TreePath.parent(path).split("/", -1)).anyMatch(MARKERS::containsKey);
   }
 
-  /// Returns whether a file can make Git or Mercurial run commands.
+  /// Returns whether a file can make Git or Mercurial run commands, on any disk.
   public static boolean definesCommands(String path) {
-    return COMMANDS.matcher(path).find() && !path.endsWith(".sample");
+    return COMMANDS.matcher(FileNames.foldPath(path)).find() && !path.endsWith(".sample");
   }
 
   /// Returns the relative paths that identify a directory as the metadata of an intact repository.

@@ -356,6 +356,18 @@ class FolderEndpointTest {
   }
 
   @Test
+  void aDeletionIsNotUndoneBecauseItsBatchCannotBeRenamed() throws Exception {
+    folder.write("f", "x");
+    folder.shell("rmdir .skerry-sync/kept; touch .skerry-sync/kept");
+    folder.apply("f", DELETE);
+    folder.endpoint.identity();
+    folder.shell("rm .skerry-sync/kept");
+    folder.reopen();
+    assertEquals(Map.of(), folder.endpoint.list(""));
+    assertEquals("x", folder.shell("ls .skerry-sync/staging; cat .skerry-sync/kept/*/*-f"));
+  }
+
+  @Test
   void hardLinksAreSeparateFiles() throws Exception {
     folder.shell("echo x > a; ln a b; ln a c");
     Entry entry = folder.observe("a");

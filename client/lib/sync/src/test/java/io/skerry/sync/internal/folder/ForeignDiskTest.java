@@ -237,17 +237,38 @@ class ForeignDiskTest {
   @Test
   void renamedFilesWithEqualTimesAreNotConfused() throws Exception {
     open(Disk.WINDOWS);
-    for (String name : List.of("a", "b", "c")) {
-      Path file = Files.writeString(local.root.resolve(name), name);
-      Files.setAttribute(file, "creationTime", FileTime.fromMillis(1000));
-      Files.setLastModifiedTime(file, FileTime.fromMillis(2000));
+    List<String> paths = List.of("d", "d/sub", "d/sub/f", "d/f", "a", "b", "secret", "script");
+    remote.shell(
+        """
+        umask 022; mkdir -p d/sub; echo 1 >d/f; echo 2 >d/sub/f; printf a >a; printf b >b
+        echo secret >secret; echo script1 >script; chmod 600 secret; chmod 755 script; chmod 750 d
+        touch -d 2020-01-01 a b secret script
+        """);
+    sync();
+    for (String path : paths) {
+      Files.setAttribute(local.root.resolve(path), "creationTime", FileTime.fromMillis(1000));
     }
     sync();
-    move("a", "x");
-    move("b", "y");
-    move("c", "z");
+    String inodes = remote.shell("stat -c %i d d/sub secret script");
+    for (String path : List.of("d", "a", "b", "secret", "script")) {
+      move(path, path + "2");
+    }
     assertEquals(Map.of(), sync());
-    assertEquals("x y z abc", remote.shell("echo * $(cat x y z)"));
+    assertEquals("a2 b2 d2 script2 secret2 ab", remote.shell("echo * $(cat a2 b2)"));
+    assertEquals(inodes, remote.shell("stat -c %i d2 d2/sub secret2 script2"));
+    assertEquals("750\n600\n755", remote.shell("stat -c %a d2 secret2 script2"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anotherSpellingDoesNotEvadeARuleOfTheDevice(Disk disk) throws Exception {
+    open(disk);
+    local.write(".skerry-sync/ignore", "/.git/hooks\n/.git/config\n");
+    for (String path : List.of("Hooks/post-checkout", "CONFIG", "con\ufb01g", "HEAD")) {
+      remote.write(".git/" + path, "x");
+    }
+    assertEquals(Map.of(), sync());
+    assertEquals(Set.of("HEAD"), local.endpoint.list(".git").keySet());
   }
 
   @ParameterizedTest
