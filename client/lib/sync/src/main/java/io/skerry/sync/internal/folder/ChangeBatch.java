@@ -1,6 +1,5 @@
 package io.skerry.sync.internal.folder;
 
-
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.EntryException;
