@@ -112,7 +112,7 @@ class SyncCommandTest {
     write("a/d/plan", "alice");
     Files.createSymbolicLink(home.resolve("a/latest"), Path.of("d"));
     run("sync a @");
-    run("share add @ bob --write");
+    run("share add @ user:bob --write");
     bob.succeed(words("sync b @"));
     write("bob/b/latest/plan", "bob");
     write("bob/b/.DS_Store", "view");
