@@ -67,10 +67,10 @@
     <property name="files" value="[\\/]testkit[\\/](checks|benchmarks)[\\/]"/>
     <property name="checks" value="JavadocPackage|RegexpSinglelineJava"/>
   </module>
-  <!-- Real renames: of the user's files in transfers, of a chunk segment, a rotated log and a damaged database, and one
-       that must not replace its target. Tests may rename anything. -->
+  <!-- Real renames: of the user's files in transfers and sync, of a chunk segment, a rotated log and a damaged
+       database, and one that must not replace its target. Tests may rename anything. -->
   <module name="SuppressionSingleFilter">
-    <property name="files" value="[\\/](proto[\\/]files|transfer[\\/]local|src[\\/]test|testkit)[\\/]|[\\/](SegmentWriter|JobLog|SyncState|QuorumLossRecovery)\.java"/>
+    <property name="files" value="[\\/](proto[\\/]files|transfer[\\/]local|src[\\/]test|testkit)[\\/]|[\\/](PortableFiles|SegmentWriter|JobLog|SyncState|QuorumLossRecovery)\.java"/>
     <property name="id" value="rename"/>
   </module>
   <!-- One exhaustive switch each, with a line per table. -->
