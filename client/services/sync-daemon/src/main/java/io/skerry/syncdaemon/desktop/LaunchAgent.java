@@ -8,22 +8,6 @@ import java.nio.file.Path;
 
 /// A launchd agent in the user's graphical session on macOS. See `launchd.plist(5)`.
 record LaunchAgent(DaemonLaunch launch) implements Autostart {
-  private static final String PLIST =
-      """
-      <?xml version="1.0" encoding="UTF-8"?>
-      <plist version="1.0">
-      <dict>
-        <key>Label</key><string>%s</string>
-        <key>ProgramArguments</key>
-        <array><string>%s</string><string>sync</string><string>daemon</string></array>
-        <key>EnvironmentVariables</key><dict>%s</dict>
-        <key>StandardErrorPath</key><string>%s</string>
-        <key>RunAtLoad</key><true/>
-        <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
-      </dict>
-      </plist>
-      """;
-
   private String label() {
     return launch.name("io.skerry.sync");
   }
@@ -76,8 +60,22 @@ record LaunchAgent(DaemonLaunch launch) implements Autostart {
             (name, value) ->
                 variables.append(
                     "<key>%s</key><string>%s</string>".formatted(name, Markup.escape(value))));
-    return PLIST.formatted(
-        label(), Markup.escape(launch.launcher().toString()), variables, Markup.escape(log()));
+    return """
+    <?xml version="1.0" encoding="UTF-8"?>
+    <plist version="1.0">
+    <dict>
+      <key>Label</key><string>%s</string>
+      <key>ProgramArguments</key>
+      <array><string>%s</string><string>sync</string><string>daemon</string></array>
+      <key>EnvironmentVariables</key><dict>%s</dict>
+      <key>StandardErrorPath</key><string>%s</string>
+      <key>RunAtLoad</key><true/>
+      <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
+    </dict>
+    </plist>
+    """
+        .formatted(
+            label(), Markup.escape(launch.launcher().toString()), variables, Markup.escape(log()));
   }
 
   private String domain() {
