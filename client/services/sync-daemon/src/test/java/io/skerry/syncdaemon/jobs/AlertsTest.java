@@ -25,8 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class AlertsTest {
-  private static final IOException NO_DISK = new IOException("no disk");
-
   private final Job notes = job("notes", "alice");
   private long now;
   private Alerts alerts = new Alerts(Set.of(), () -> now);
@@ -95,12 +93,12 @@ class AlertsTest {
 
   @Test
   void onlyAFailureThatRecursAfterAMinuteIsAnnounced() {
-    alerts.failed(notes, NO_DISK);
+    alerts.failed(notes, new IOException("no disk"));
     assertEquals(0, countAfter(Duration.ofMinutes(5)));
     alerts.passed(notes, List.of());
-    alerts.failed(notes, NO_DISK);
+    alerts.failed(notes, new IOException("no disk"));
     assertEquals(0, countAfter(Duration.ofMinutes(1)));
-    alerts.failed(notes, NO_DISK);
+    alerts.failed(notes, new IOException("no disk"));
     assertEquals(
         List.of("Skerry: notes cannot be synchronized | no disk | Run: skerry sync status notes"),
         shown());
