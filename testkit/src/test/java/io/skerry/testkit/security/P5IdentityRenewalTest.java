@@ -21,6 +21,7 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -91,19 +92,36 @@ class P5IdentityRenewalTest {
   }
 
   @Test
-  void runningClientSwitchesToCertificateRenewedInBackground() throws Exception {
+  void runningClientRenewsItsCertificateAndSwitchesToIt() throws Exception {
     ClientConfig config = identity("alice", 89);
-    List<String> warnings = new CopyOnWriteArrayList<>();
     try (Skerry alice = Skerry.connect(config)) {
       alice.files().stat("/demo");
-      try (var _ = IdentityRenewer.start(config, warnings::add)) {
-        await().atMost(TIMEOUT).until(() -> alice.credentialsExpireAt().isAfter(inDays(89)));
-      }
+      await().atMost(TIMEOUT).until(() -> alice.credentialsExpireAt().isAfter(inDays(89)));
       assertEquals("alice", alice.cluster().whoAmI().name());
       assertFails(ErrorCode.ROLE_REFUSED, () -> alice.cluster().revokeUser("bob"));
       assertFails(ErrorCode.NOT_PERMITTED, alice.cluster()::renewCertificate);
     }
-    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void replicaRenewsWithinItsFirstPassUntilRevoked(@TempDir Path device) throws Exception {
+    byte[] key = OfflineReplica.generateKey();
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createUser("rita", 0, List.of());
+      try (Skerry rita = Skerry.connect(identity("rita", 80));
+          OfflineReplica replica = OfflineReplica.open(device, rita, "/demo/rita", key)) {
+        replica.awaitSynced(TIMEOUT);
+      }
+      assertTrue(load().tls().chain().getFirst().getNotAfter().toInstant().isAfter(inDays(89)));
+      admin.cluster().revokeUser("rita");
+    }
+    ClientConfig revoked = identity("rita", 80);
+    try (Skerry rita = Skerry.connect(revoked);
+        OfflineReplica replica = OfflineReplica.open(device, rita, "/demo/rita", key)) {
+      await().atMost(TIMEOUT).until(() -> replica.status().toString().contains("was revoked"));
+      assertFails(ErrorCode.UNAUTHENTICATED, rita::renewCertificateIfDue);
+    }
+    assertEquals(revoked.tls().chain(), load().tls().chain());
   }
 
   @Test

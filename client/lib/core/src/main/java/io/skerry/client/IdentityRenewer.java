@@ -24,11 +24,12 @@ import java.util.function.Consumer;
 /// new certificate within seconds. Does nothing for a configuration without identity files, such as
 /// one with an access token. Thread-safe.
 ///
-/// The key stays the same and the file is replaced atomically, so several processes may renew one
+/// Every open [Skerry] client runs one, which starts after a few seconds and logs its warnings. The
+/// key stays the same and the file is replaced atomically, so several processes may renew one
 /// identity at the same time.
 public final class IdentityRenewer implements AutoCloseable {
   private static final Duration RENEWAL_AGE = Duration.ofDays(7);
-  private static final long CHECK_MINUTES = 10;
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
 
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -47,10 +48,19 @@ public final class IdentityRenewer implements AutoCloseable {
   ///
   /// @param warnings receives each new failure on that thread, except an unreachable cluster
   public static IdentityRenewer start(ClientConfig config, Consumer<String> warnings) {
+    return start(config, Duration.ZERO, warnings);
+  }
+
+  /// Like [#start(ClientConfig, Consumer)], with a delay before the first call.
+  public static IdentityRenewer start(
+      ClientConfig config, Duration delay, Consumer<String> warnings) {
     IdentityRenewer renewer = new IdentityRenewer();
     ScheduledFuture<?> unused =
         renewer.timer.scheduleWithFixedDelay(
-            () -> renewer.check(config, warnings), 0, CHECK_MINUTES, TimeUnit.MINUTES);
+            () -> renewer.check(config, warnings),
+            delay.toMillis(),
+            CHECK_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
     return renewer;
   }
 

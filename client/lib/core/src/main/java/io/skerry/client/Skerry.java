@@ -6,12 +6,15 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ServiceLoader;
 
 /// A client of one cluster, and the entry point of this library. Thread-safe. All objects obtained
 /// from it share its connections and sessions. After [#close], operations on files that are still
 /// open fail.
+///
+/// A client that has identity files renews its certificate weekly, until it is revoked.
 ///
 /// A user's client follows a mirrored namespace to its new primary after a switchover or failover.
 /// Files and feeds that were open at the former primary fail with MOVED.
@@ -45,6 +48,12 @@ public interface Skerry extends AutoCloseable {
 
   /// Returns when the client's access token expires or, if it uses none, its current certificate.
   Instant credentialsExpireAt();
+
+  /// Renews the client's certificate now if it is due; see [IdentityRenewer#renewIfDue]. Only a
+  /// program that closes its client within seconds needs to call this method.
+  ///
+  /// @return whether the certificate file was replaced
+  boolean renewCertificateIfDue() throws IOException;
 
   /// Returns whether a call has outlasted the call timeout and is still retrying; see
   /// [ClientConfig#withHardRetries].

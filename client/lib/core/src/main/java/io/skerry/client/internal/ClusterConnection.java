@@ -1,6 +1,7 @@
 package io.skerry.client.internal;
 
 import io.skerry.client.FileSystem;
+import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryProvider;
 import io.skerry.client.admin.ClusterAdmin;
@@ -39,17 +40,23 @@ import io.skerry.proto.types.Role;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Creates, owns and closes the components of one client.
 public final class ClusterConnection implements SiteConnection {
+  /// Spares short commands the second connection that a renewal needs.
+  private static final Duration RENEWAL_DELAY = Duration.ofSeconds(5);
+
   private final ClientConfig config;
   private final ChannelPool channels;
   private final Optional<Login> login;
   private final Optional<CaRotationFollower> identity;
   private final Optional<CertificateRenewal> renewal;
+  private final Optional<IdentityRenewer> renewer;
   private final Optional<DiskBlockCache> diskCache;
   private final Sessions sessions;
   private final Optional<ProgressWitness> witness;
@@ -107,6 +114,12 @@ public final class ClusterConnection implements SiteConnection {
     router.setHandleSource(openFiles::newestHandle);
     data = dataContext(config, content, parent.map(it -> it.client().data));
     files = new RemoteFileSystem(calls, cluster, data, this::gatewayCertificates, config.cluster());
+    renewer =
+        identity.map(it -> IdentityRenewer.start(config, RENEWAL_DELAY, ClusterConnection::warn));
+  }
+
+  private static void warn(String message) {
+    System.getLogger(IdentityRenewer.class.getName()).log(System.Logger.Level.WARNING, message);
   }
 
   private DataContext dataContext(
@@ -201,6 +214,11 @@ public final class ClusterConnection implements SiteConnection {
   }
 
   @Override
+  public boolean renewCertificateIfDue() throws IOException {
+    return IdentityRenewer.renewIfDue(config);
+  }
+
+  @Override
   public boolean isWaitingForCluster() {
     return data.outages().hasOverdueCalls();
   }
@@ -232,6 +250,7 @@ public final class ClusterConnection implements SiteConnection {
     witness.ifPresent(
         sessions.isEmpty() ? ProgressWitness::exchangeIfDue : ProgressWitness::exchange);
     witness.ifPresent(ProgressWitness::close);
+    renewer.ifPresent(IdentityRenewer::close);
     renewal.ifPresent(CertificateRenewal::close);
     openFiles.close();
     allocationReleaser.close();

@@ -45,8 +45,8 @@ import java.util.function.LongPredicate;
 /// an `IllegalArgumentException`. Operations throw `IOException` if the disk fails or the replica
 /// is closed, and [ReplicaDamagedException] if stored data fails authentication.
 ///
-/// The replica does not renew the certificate of its client. Keep an
-/// [io.skerry.client.IdentityRenewer] running beside it.
+/// After a successful pass, the replica renews the certificate of its client if that is a week old.
+/// A device can therefore stay offline for 83 days, however briefly the application runs.
 public final class OfflineReplica implements Closeable {
   private static final int MAX_NAME_BYTES = 255;
   private static final int MAX_PATH_BYTES = 4096;

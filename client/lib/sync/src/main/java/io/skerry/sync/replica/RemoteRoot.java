@@ -12,8 +12,13 @@ import java.io.IOException;
 /// @param path its absolute path
 /// @param clusterId asks the cluster for its ID
 /// @param create creates the directory unless it exists
+/// @param renew renews the certificate of the client if it is due
 record RemoteRoot(
-    String path, Endpoint endpoint, RecordStore.Call<String> clusterId, Database.Work create) {
+    String path,
+    Endpoint endpoint,
+    RecordStore.Call<String> clusterId,
+    Database.Work create,
+    Database.Work renew) {
   private static final String CLUSTER = "cluster";
 
   static RemoteRoot of(Skerry client, String path) {
@@ -30,7 +35,8 @@ record RemoteRoot(
           if (!cluster.exists()) {
             cluster.createRoot(0700);
           }
-        });
+        },
+        client::renewCertificateIfDue);
   }
 
   /// Binds a new store to this path, or checks the binding. Works offline.

@@ -12,6 +12,7 @@ import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Optional;
 /// Thread-safe.
 final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   private static final System.Logger LOG = System.getLogger(ReplicaSync.class.getName());
+  private static final Duration RENEWAL_CHECK_INTERVAL = Duration.ofMinutes(10);
 
   /// An operation of the engine.
   interface PairCall<T> {
@@ -34,6 +36,7 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   private final SyncPair pair;
   private final SyncLoop loop;
   private volatile boolean bound;
+  private volatile Instant lastRenewalCheck = Instant.EPOCH;
   private boolean closed;
 
   ReplicaSync(
@@ -87,7 +90,22 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
     bound = false; // A pass may fail because a failover has lost the directory.
     SyncReport report = withPair(operation);
     bound = true;
+    renewCertificate();
     return report;
+  }
+
+  /// The client's own timer can miss a short run of the application, or a short time online.
+  private void renewCertificate() {
+    Instant now = Instant.now();
+    if (Duration.between(lastRenewalCheck, now).abs().compareTo(RENEWAL_CHECK_INTERVAL) < 0) {
+      return;
+    }
+    lastRenewalCheck = now;
+    try {
+      remote.renew().run();
+    } catch (IOException e) {
+      notice("cannot renew the certificate: " + e.getMessage());
+    }
   }
 
   @Override

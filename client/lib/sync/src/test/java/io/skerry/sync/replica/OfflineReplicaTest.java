@@ -90,7 +90,10 @@ class OfflineReplicaTest {
 
   private OfflineReplica open(byte[] with) throws IOException {
     return OfflineReplica.start(
-        directory, new RemoteRoot(remotePath, remote(), this::connect, () -> {}), with, options);
+        directory,
+        new RemoteRoot(remotePath, remote(), this::connect, () -> {}, () -> {}),
+        with,
+        options);
   }
 
   private void restart(boolean connected) throws IOException {

@@ -11,6 +11,7 @@ import io.skerry.client.internal.rpc.RouteGuard;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.function.Function;
 
@@ -62,6 +63,11 @@ public final class FollowingClient implements Skerry {
                 || known.routes().values().stream()
                     .noneMatch(it -> it.clusters().contains(known.home())));
     return device && homeIsGone ? NEVER : tracker.home().credentialsExpireAt();
+  }
+
+  @Override
+  public boolean renewCertificateIfDue() throws IOException {
+    return tracker.home().renewCertificateIfDue();
   }
 
   @Override
