@@ -28,6 +28,7 @@
     <module>storage-node</module>
     <module>client</module>
     <module>deploy/standalone</module>
+    <module>deploy/maven</module>
     <module>testkit</module>
     <module>deploy</module>
   </modules>
@@ -49,8 +50,8 @@
 
     <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
     <class-path.phase>none</class-path.phase>
-    <!-- Library modules set this to "package" to get source and Javadoc jars in the profile release. -->
-    <library.phase>none</library.phase>
+    <!-- Only the modules in deploy/maven are published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
 
     <!-- The layers, and the Skerry modules that a module may depend on directly. The default, which applies to proto
          and the servers, is the strictest. client/pom.xml widens it by directory, and deploy and testkit for
@@ -719,14 +720,114 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+          <executions>
+            <execution>
+              <!-- Relocates third-party classes, for the published libraries and the Hadoop connector. -->
+              <id>relocate</id>
+              <phase>package</phase>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+              <configuration>
+                <skip>${shade.skip}</skip>
+                <dependencyReducedPomLocation>${project.build.directory}/reduced-pom.xml</dependencyReducedPomLocation>
+                <artifactSet>
+                  <excludes>
+                    <!-- Annotations that are not needed at run time. -->
+                    <exclude>com.google.android:annotations</exclude>
+                    <exclude>com.google.code.findbugs:jsr305</exclude>
+                    <exclude>com.google.errorprone:*</exclude>
+                    <exclude>com.google.j2objc:*</exclude>
+                    <exclude>org.codehaus.mojo:*</exclude>
+                    <exclude>org.jspecify:*</exclude>
+                    <!-- Google's API messages, which the gRPC classes in use do not need. -->
+                    <exclude>com.google.api.grpc:proto-google-common-protos</exclude>
+                  </excludes>
+                </artifactSet>
+                <relocations>
+                  <relocation>
+                    <pattern>com.github.benmanes</pattern>
+                    <shadedPattern>io.skerry.shaded.com.github.benmanes</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>com.google</pattern>
+                    <shadedPattern>io.skerry.shaded.com.google</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.grpc</pattern>
+                    <shadedPattern>io.skerry.shaded.io.grpc</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.netty</pattern>
+                    <shadedPattern>io.skerry.shaded.io.netty</shadedPattern>
+                  </relocation>
+                  <!-- Netty derives native library names from its relocated package name. -->
+                  <relocation>
+                    <pattern>META-INF/native/libnetty</pattern>
+                    <shadedPattern>META-INF/native/libio_skerry_shaded_netty</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>META-INF/native/netty</pattern>
+                    <shadedPattern>META-INF/native/io_skerry_shaded_netty</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.perfmark</pattern>
+                    <shadedPattern>io.skerry.shaded.io.perfmark</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.eclipse.jgit</pattern>
+                    <shadedPattern>io.skerry.shaded.org.eclipse.jgit</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.yaml.snakeyaml</pattern>
+                    <shadedPattern>io.skerry.shaded.org.yaml.snakeyaml</shadedPattern>
+                  </relocation>
+                </relocations>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <exclude>META-INF/*.SF</exclude>
+                      <exclude>META-INF/*.DSA</exclude>
+                      <exclude>META-INF/*.RSA</exclude>
+                      <exclude>META-INF/io.netty.versions.properties</exclude>
+                      <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/native-image/**</exclude>
+                      <exclude>META-INF/proguard/**</exclude>
+                      <exclude>META-INF/services/java.security.Provider</exclude>
+                      <exclude>META-INF/services/reactor.*</exclude>
+                      <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
+                      <exclude>META-INF/versions/*/module-info.class</exclude>
+                      <!-- SnakeYAML's multi-release logger would not be relocated; the base version works on every
+                           JDK. -->
+                      <exclude>META-INF/versions/*/org/yaml/**</exclude>
+                      <exclude>OSGI-INF/**</exclude>
+                      <!-- Of the stored formats, clients use only locations.proto. -->
+                      <exclude>%regex[io/skerry/proto/stored/(?!Locations|StoredLocations|StoredRoute).+]</exclude>
+                      <exclude>module-info.class</exclude>
+                      <exclude>**/*.proto</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                    <manifestEntries>
+                      <Multi-Release>true</Multi-Release>
+                    </manifestEntries>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                    <resource>META-INF/THIRD-PARTY.txt</resource>
+                    <file>${maven.multiModuleProjectDirectory}/deploy/maven/THIRD-PARTY.txt</file>
+                  </transformer>
+                </transformers>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
           <version>3.21.0</version>
-        </plugin>
-        <plugin>
-          <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -740,6 +841,16 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.7.3</version>
+        </plugin>
+        <plugin>
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>1.3.0.Final</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -1229,44 +1340,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn package -Prelease: also source and Javadoc jars, and the packages in deploy/target/packages. -->
+    <!-- mvn deploy -Ppublish: writes the artifacts for applications to deploy/target/repository. -->
     <profile>
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>${library.phase}</phase>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>${library.phase}</phase>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-                <configuration>
-                  <!-- The generated protobuf classes are documented in the .proto files. -->
-                  <excludePackageNames>*.internal:*.internal.*:*.rpc:*.stored:*.proto.mirror</excludePackageNames>
-                  <doclint>none</doclint>
-                  <detectOfflineLinks>false</detectOfflineLinks>
-                  <quiet>true</quiet>
-                  <additionalOptions>--no-fonts</additionalOptions>
-                  <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>publish</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
     </profile>
     <!-- mvn -N -Pformat validate: rewrites every Java file that is not formatted. -->
     <profile>

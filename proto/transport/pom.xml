@@ -18,7 +18,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <library.phase>package</library.phase>
   </properties>
 
   <dependencies>

@@ -18,11 +18,9 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <library.phase>package</library.phase>
     <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
     <!-- The Hadoop version bundled with Spark 3.5. -->
     <hadoop.oldest>3.3.4</hadoop.oldest>
-    <shade.prefix>io.skerry.hadoop.shaded</shade.prefix>
   </properties>
 
   <dependencies>
@@ -144,93 +142,17 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>shaded-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
+            <id>relocate</id>
             <configuration>
-              <skip>${shade.skip}</skip>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>shaded</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
-                <excludes>
+                <excludes combine.children="append">
                   <!-- Hadoop provides its own version of SLF4J. -->
                   <exclude>org.slf4j:*</exclude>
-                  <!-- Annotations that are not needed at run time. -->
-                  <exclude>com.google.android:annotations</exclude>
-                  <exclude>com.google.code.findbugs:jsr305</exclude>
-                  <exclude>com.google.errorprone:*</exclude>
-                  <exclude>com.google.j2objc:*</exclude>
-                  <exclude>org.codehaus.mojo:*</exclude>
-                  <exclude>org.jspecify:*</exclude>
                 </excludes>
               </artifactSet>
-              <relocations>
-                <relocation>
-                  <pattern>com.github.benmanes</pattern>
-                  <shadedPattern>${shade.prefix}.com.github.benmanes</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>com.google</pattern>
-                  <shadedPattern>${shade.prefix}.com.google</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.grpc</pattern>
-                  <shadedPattern>${shade.prefix}.io.grpc</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.netty</pattern>
-                  <shadedPattern>${shade.prefix}.io.netty</shadedPattern>
-                </relocation>
-                <!-- Netty derives native library names from its relocated package name. -->
-                <relocation>
-                  <pattern>META-INF/native/libnetty</pattern>
-                  <shadedPattern>META-INF/native/libio_skerry_hadoop_shaded_netty</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>META-INF/native/netty</pattern>
-                  <shadedPattern>META-INF/native/io_skerry_hadoop_shaded_netty</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.perfmark</pattern>
-                  <shadedPattern>${shade.prefix}.io.perfmark</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>org.yaml.snakeyaml</pattern>
-                  <shadedPattern>${shade.prefix}.org.yaml.snakeyaml</shadedPattern>
-                </relocation>
-              </relocations>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/services/java.security.Provider</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <!-- SnakeYAML's multi-release logger would not be relocated; the base version works on every
-                         JDK. -->
-                    <exclude>META-INF/versions/*/org/yaml/**</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>**/*.proto</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
             </configuration>
           </execution>
         </executions>

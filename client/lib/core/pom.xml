@@ -13,12 +13,11 @@
 
   <artifactId>skerry-client-core</artifactId>
 
-  <name>Skerry Client</name>
+  <name>Skerry Client Core</name>
   <description>The Java client library, on which all front ends are built.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <library.phase>package</library.phase>
   </properties>
 
   <dependencies>

@@ -13,12 +13,11 @@
 
   <artifactId>skerry-sync-core</artifactId>
 
-  <name>Skerry Sync</name>
+  <name>Skerry Sync Core</name>
   <description>Two-way synchronization of folders and offline replicas with a cluster.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <library.phase>package</library.phase>
   </properties>
 
   <dependencies>

@@ -47,6 +47,7 @@ import org.apache.lucene.index.Term;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.store.LockObtainFailedException;
 import org.apache.lucene.store.NIOFSDirectory;
 import org.apache.lucene.store.NativeFSLockFactory;
@@ -111,6 +112,9 @@ class NioLibrariesTest {
     try (Directory reopened = new NIOFSDirectory(dir);
         CheckIndex check = new CheckIndex(reopened)) {
       assertTrue(check.checkIndex().clean);
+    }
+    try (Directory mapped = FSDirectory.open(dir)) {
+      assertThrows(UnsupportedOperationException.class, () -> DirectoryReader.open(mapped).close());
     }
   }
 

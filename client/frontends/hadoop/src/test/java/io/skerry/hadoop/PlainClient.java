@@ -40,7 +40,7 @@ final class PlainClient {
 
   /// Returns whether the shaded Netty loaded its relocated native library.
   private static Object nativeTls() throws ReflectiveOperationException {
-    return Class.forName("io.skerry.hadoop.shaded.io.netty.handler.ssl.OpenSsl")
+    return Class.forName("io.skerry.shaded.io.netty.handler.ssl.OpenSsl")
         .getMethod("isAvailable")
         .invoke(null);
   }

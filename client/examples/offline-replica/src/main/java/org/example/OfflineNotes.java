@@ -1,4 +1,4 @@
-package io.skerry.example;
+package org.example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.skerry.example;
+package org.example;
 
 import java.net.URI;
 import java.nio.file.Files;

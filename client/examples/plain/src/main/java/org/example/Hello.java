@@ -1,4 +1,4 @@
-package io.skerry.example;
+package org.example;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.Skerry;
