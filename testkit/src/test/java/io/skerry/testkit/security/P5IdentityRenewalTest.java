@@ -106,8 +106,11 @@ class P5IdentityRenewalTest {
   @Test
   void replicaRenewsWithinItsFirstPassUntilRevoked(@TempDir Path device) throws Exception {
     byte[] key = OfflineReplica.generateKey();
-    try (Skerry admin = cluster.connect("admin")) {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice")) {
       admin.cluster().createUser("rita", 0, List.of());
+      alice.files().createDirectories("/demo/rita", 0777);
+      alice.files().setMode("/demo/rita", 0777);
       try (Skerry rita = Skerry.connect(identity("rita", 80));
           OfflineReplica replica = OfflineReplica.open(device, rita, "/demo/rita", key)) {
         replica.awaitSynced(TIMEOUT);
