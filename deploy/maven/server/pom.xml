@@ -43,6 +43,7 @@
             <!-- The server runs in its own JVM, so its jars are only merged. -->
             <configuration combine.self="override">
               <outputFile>${project.build.outputDirectory}/skerry-test-server/server.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <excludes>
                   <exclude>io.skerry:skerry-test-server</exclude>

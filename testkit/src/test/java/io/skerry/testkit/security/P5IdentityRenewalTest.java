@@ -229,8 +229,14 @@ class P5IdentityRenewalTest {
     ClientConfig config = identity("alice", 91);
     assertNotRenewed(config, "run: skerry join");
     List<String> warnings = new CopyOnWriteArrayList<>();
-    try (var _ = IdentityRenewer.start(config, warnings::add)) {
+    List<String> fallback = new CopyOnWriteArrayList<>();
+    try (var _ = IdentityRenewer.start(config, warnings::add);
+        var _ = IdentityRenewer.startFallback(config, Duration.ZERO, fallback::add)) {
       await().atMost(TIMEOUT).until(() -> warnings.toString().contains("certificate expired at"));
+      await().during(Duration.ofMillis(500)).until(fallback::isEmpty);
+    }
+    try (var _ = IdentityRenewer.startFallback(config, Duration.ZERO, fallback::add)) {
+      await().atMost(TIMEOUT).until(() -> fallback.toString().contains("certificate expired at"));
     }
   }
 

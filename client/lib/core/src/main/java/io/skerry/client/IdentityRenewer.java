@@ -13,10 +13,14 @@ import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// Renews the certificate file of a user or administrator once it is a week old, so that a device
@@ -31,6 +35,10 @@ public final class IdentityRenewer implements AutoCloseable {
   private static final Duration RENEWAL_AGE = Duration.ofDays(7);
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
 
+  /// One entry for each renewer from [#start] and each renewal in progress. Otherwise, warnings
+  /// would appear twice, and the client of a slow renewal would start another renewal.
+  private static final List<IdentityFiles> CLAIMS = new CopyOnWriteArrayList<>();
+
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -39,29 +47,45 @@ public final class IdentityRenewer implements AutoCloseable {
             return thread;
           });
 
+  /// This renewer's entry in [#CLAIMS], until it is closed.
+  private final AtomicReference<Optional<IdentityFiles>> claim;
+
   /// Accessed only by the timer thread.
   private String lastWarning = "";
 
-  private IdentityRenewer() {}
+  private IdentityRenewer(Optional<IdentityFiles> files) {
+    claim = new AtomicReference<>(files);
+    files.ifPresent(CLAIMS::add);
+  }
 
   /// Calls [#renewIfDue] on a background thread, now and every ten minutes, until closed.
+  /// Meanwhile, the clients in this JVM leave the identity to it.
   ///
   /// @param warnings receives each new failure on that thread, except an unreachable cluster
   public static IdentityRenewer start(ClientConfig config, Consumer<String> warnings) {
-    return start(config, Duration.ZERO, warnings);
+    IdentityRenewer renewer = new IdentityRenewer(config.identityFiles());
+    return renewer.schedule(Duration.ZERO, () -> renewer.check(config, warnings));
   }
 
-  /// Like [#start(ClientConfig, Consumer)], with a delay before the first call.
-  public static IdentityRenewer start(
+  /// Like [#start], but begins after a delay, and does nothing while another caller in this JVM is
+  /// responsible for the identity.
+  public static IdentityRenewer startFallback(
       ClientConfig config, Duration delay, Consumer<String> warnings) {
-    IdentityRenewer renewer = new IdentityRenewer();
+    IdentityRenewer renewer = new IdentityRenewer(Optional.empty());
+    return renewer.schedule(
+        delay,
+        () -> {
+          if (config.identityFiles().filter(CLAIMS::contains).isEmpty()) {
+            renewer.check(config, warnings);
+          }
+        });
+  }
+
+  private IdentityRenewer schedule(Duration delay, Runnable task) {
     ScheduledFuture<?> unused =
-        renewer.timer.scheduleWithFixedDelay(
-            () -> renewer.check(config, warnings),
-            delay.toMillis(),
-            CHECK_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
-    return renewer;
+        timer.scheduleWithFixedDelay(
+            task, delay.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return this;
   }
 
   private void check(ClientConfig config, Consumer<String> warnings) {
@@ -114,6 +138,7 @@ public final class IdentityRenewer implements AutoCloseable {
   private static boolean renew(ClientConfig config, IdentityFiles files)
       throws IOException, GeneralSecurityException {
     MutualTls tls = files.read();
+    CLAIMS.add(files);
     try (Skerry client =
         Skerry.connect(
             ClientConfig.of(config.cluster(), config.servers(), tls)
@@ -122,6 +147,8 @@ public final class IdentityRenewer implements AutoCloseable {
                 .withLeaderHints(config.leaderHints())
                 .withCallTimeout(config.callTimeout()))) {
       return files.update(tls, Pem.certificates(client.cluster().renewCertificate()), tls.trust());
+    } finally {
+      CLAIMS.remove(files);
     }
   }
 
@@ -129,5 +156,6 @@ public final class IdentityRenewer implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
+    claim.getAndSet(Optional.empty()).ifPresent(CLAIMS::remove);
   }
 }

@@ -17,7 +17,8 @@ public interface Partners {
 
   /// Sets the name by which partners and their users know this cluster. For administrators only.
   ///
-  /// @throws SkerryException INVALID_ARGUMENT unless [PartnerSite#isValidName]
+  /// @throws SkerryException INVALID_ARGUMENT unless
+  ///   [io.skerry.proto.types.PartnerSite#isValidName]
   void nameSite(String name) throws SkerryException;
 
   /// Describes this cluster for the other side of a link. For administrators and the link's

@@ -115,7 +115,8 @@ public final class ClusterConnection implements SiteConnection {
     data = dataContext(config, content, parent.map(it -> it.client().data));
     files = new RemoteFileSystem(calls, cluster, data, this::gatewayCertificates, config.cluster());
     renewer =
-        identity.map(it -> IdentityRenewer.start(config, RENEWAL_DELAY, ClusterConnection::warn));
+        identity.map(
+            it -> IdentityRenewer.startFallback(config, RENEWAL_DELAY, ClusterConnection::warn));
   }
 
   private static void warn(String message) {
