@@ -109,7 +109,8 @@ final class FeedRows {
               .setSize(event.subject().size())
               .setVersion(event.subject().version())
               .setNonEmpty(event.subject().hasChildren())
-              .setPrincipal(event.principal()));
+              .setPrincipal(event.principal())
+              .setReplaced(event.replaced()));
     }
     return row.build();
   }
@@ -143,6 +144,7 @@ final class FeedRows {
             r.getSize(),
             r.getVersion(),
             r.getNonEmpty()),
-        r.getPrincipal());
+        r.getPrincipal(),
+        r.getReplaced());
   }
 }

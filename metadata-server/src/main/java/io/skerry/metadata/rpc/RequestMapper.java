@@ -134,6 +134,7 @@ public final class RequestMapper {
         switch (lock.getKind()) {
           case LOCK_RANGE -> Lock.Kind.RANGE;
           case LOCK_FILE -> Lock.Kind.FILE;
+          case LOCK_SHARED_MEMORY -> Lock.Kind.SHARED_MEMORY;
           default -> throw RpcException.invalid("missing lock kind");
         };
     if (session <= 0 || lock.getStart() < 0 || lock.getEnd() < lock.getStart()) {

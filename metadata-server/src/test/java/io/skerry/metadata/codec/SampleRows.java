@@ -252,7 +252,8 @@ public final class SampleRows {
                   new FeedBatch.Location(0, "gone"),
                   FeedBatch.Location.NONE,
                   new FeedBatch.Subject(new InodeId(18), FileType.DIRECTORY, 0, 0, true),
-                  "user/bob")));
+                  "user/bob",
+                  /* replaced= */ true)));
 
   static final TrashedInode TRASHED =
       new TrashedInode(

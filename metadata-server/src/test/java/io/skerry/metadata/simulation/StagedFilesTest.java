@@ -16,13 +16,17 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.deletion.PurgeCheck;
 import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.CreateFile;
+import io.skerry.metadata.command.fs.CreateUnnamedFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.SetExactAttributes;
+import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.ExpireStagedFile;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.session.EndSession;
@@ -42,6 +46,7 @@ import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.ContentReplacement;
 import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -90,6 +95,29 @@ class StagedFilesTest {
       key = ids.get(1);
       size = fixture.store().get(Inode.key(NAMESPACE, target.inode())).orElseThrow().size();
       leased.add(ids.get(0));
+    }
+
+    /// Creates a file without a name in the directory of `path`.
+    Upload(Caller caller, String path) {
+      this.caller = caller;
+      this.path = path;
+      session = fixture.openSession(caller);
+      var empty =
+          new CreateFile.Empty(fixture.key(), new AllocationRequest(session, 0, 0, List.of(), 0));
+      List<Long> ids =
+          done(
+              submit(
+                  new CreateUnnamedFile(fixture.tick(), caller, at(path), Mode.of(0644), empty)));
+      Inode file = fixture.store().get(Inode.key(NAMESPACE, new InodeId(ids.get(0)))).orElseThrow();
+      var destination = StagedInode.Destination.unnamed(NAMESPACE, new InodeId(file.parent()));
+      target = new StagedTarget(caller, destination, file.id(), file.version());
+      key = ids.get(1);
+      leased.add(ids.get(0));
+    }
+
+    Outcome link(Caller linker, String name) {
+      var file = new FileTarget(NAMESPACE, target.inode(), List.of());
+      return submit(new MakeLink(fixture.tick(), linker, file, at(name)));
     }
 
     Outcome submit(Command command) {
@@ -217,6 +245,49 @@ class StagedFilesTest {
     for (StagedInode row : fixture.store().all(StagedInode.class)) {
       fixture.runOk(new ExpireStagedFile(fixture.tick(), row.key(), cutoffNanos));
     }
+  }
+
+  @Test
+  void unnamedFileLastsWhileItIsOpenOrUntilItIsLinked() {
+    Upload closed = new Upload(ALICE, "d/f");
+    Upload linked = new Upload(ALICE, "d/f");
+    done(linked.write(10));
+    expire(Long.MAX_VALUE);
+    assertFalse(fixture.exists("d/f"));
+    assertFails(ErrorCode.PERMISSION_DENIED, linked.link(BOB, "d/stolen"));
+    done(linked.link(ALICE, "d/g"));
+
+    closed.close();
+    linked.close();
+    expire(Long.MIN_VALUE);
+    assertFails(ErrorCode.STALE, closed.link(ALICE, "d/late"));
+    assertEquals(10, fixture.stat("d/g").size());
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("d/g")));
+    assertInstanceOf(Outcome.Rejected.class, linked.link(ALICE, "d/again"));
+  }
+
+  @Test
+  void unnamedFileWhoseKeyWasErasedGetsNoName() {
+    Upload file = new Upload(ALICE, "d/f");
+    done(file.write(10));
+    ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+    List<Namespace> erased = List.of(map.namespaces().getFirst().withKey(new byte[0], 1));
+    fixture.runOk(new ImportClusterMap(5, 1, map.cluster(), 0, List.of(), List.of(), erased));
+    assertFails(ErrorCode.KEY_DESTROYED, file.link(ALICE, "d/g"));
+  }
+
+  @Test
+  void unnamedFileCountsTowardTheQuotaOfItsDirectory() {
+    Upload inside = new Upload(ALICE, "q/f");
+    Upload outside = new Upload(ALICE, "d/f");
+    done(inside.write(600));
+    done(outside.write(600));
+    assertFails(ErrorCode.QUOTA_EXCEEDED, inside.write(600));
+    assertFails(ErrorCode.QUOTA_EXCEEDED, outside.link(ALICE, "q/g"));
+
+    inside.close();
+    done(outside.link(ALICE, "q/g"));
+    assertFalse(inside.isStaged());
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
 import io.skerry.client.spi.WriteDelegation;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -43,11 +44,13 @@ record DelegatedTree(WriteDelegation delegation, FileStatus root, CountDownLatch
   WriteDelegation.Create file(String name, int bytes) throws SkerryException {
     return new WriteDelegation.Create(
         delegation.reserveInode(),
-        NewEntry.file(path(name), ByteBuffer.allocate(bytes), EntryAttributes.ofMode(0644)));
+        NewEntry.file(path(name), ByteBuffer.allocate(bytes), EntryAttributes.ofMode(0644)),
+        Instant.now(),
+        Instant.now());
   }
 
   WriteDelegation.Update chmod(String name, int mode) throws SkerryException {
-    return new WriteDelegation.Update(path(name), EntryAttributes.ofMode(mode));
+    return new WriteDelegation.Update(path(name), EntryAttributes.ofMode(mode), Instant.now());
   }
 
   /// Commits changes that must all succeed.

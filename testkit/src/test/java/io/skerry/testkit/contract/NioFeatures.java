@@ -13,7 +13,9 @@ import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -60,6 +62,67 @@ abstract class NioFeatures extends NioChannels {
     assertEquals(file, parsed);
     assertEquals("text", Files.readString(parsed));
     assertEquals(file, FileSystems.getFileSystem(file.toUri()).getPath(file.toString()));
+  }
+
+  @Test
+  void uriOfExistingDirectoryEndsWithSlash() throws Exception {
+    Path directory = Files.createDirectory(root().resolve("uri %ä?#"));
+    Path link = Files.createSymbolicLink(root().resolve("uri-link"), directory.getFileName());
+    for (Path path : List.of(directory, link, root().getRoot(), root().getRoot().resolve("demo"))) {
+      assertEquals(path.resolve("f"), Path.of(path.toUri().resolve("f")));
+      assertEquals(path, Path.of(path.toUri()));
+    }
+    assertEquals("/", root().getRoot().toUri().getPath());
+    Path dangling = Files.createSymbolicLink(directory.resolve("dangling"), root().resolve("none"));
+    for (Path path :
+        List.of(Files.createFile(directory.resolve("f")), dangling, link.resolve("x"))) {
+      assertEquals(path.toString(), path.toUri().getPath());
+    }
+  }
+
+  @Test
+  void attributesSetAfterTheLastWriteSurviveClose() throws Exception {
+    FileTime time = FileTime.fromMillis(1_000_000_000_000L);
+    Path file = root().resolve("dated");
+    Path link = Files.createSymbolicLink(root().resolve("dated-link"), file);
+    for (var option :
+        List.of(
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.APPEND)) {
+      try (OutputStream out = Files.newOutputStream(file, option)) {
+        out.write(bytes(100_000));
+        Files.setLastModifiedTime(link, time);
+      }
+      assertEquals(time, Files.getLastModifiedTime(file), option.name());
+    }
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.allocate(1));
+      Files.setLastModifiedTime(file, time);
+      Files.setAttribute(file, "unix:mode", 04555);
+    }
+    assertEquals(time, Files.getLastModifiedTime(file));
+    assertEquals(04555, (int) Files.getAttribute(file, "unix:mode") & 07777);
+  }
+
+  @Test
+  void settingATimeCommitsNothingAndALaterWriteReplacesIt() throws Exception {
+    FileTime time = FileTime.fromMillis(1_000_000_000_000L);
+    Path file = file("redated", 10);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      out.write(1);
+      Files.setLastModifiedTime(file, time);
+      assertArrayEquals(bytes(10), Files.readAllBytes(file));
+      out.write(2);
+    }
+    assertTrue(Files.getLastModifiedTime(file).compareTo(time) > 0);
+
+    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+      out.write(3);
+      Files.setLastModifiedTime(file, time);
+      Files.write(file, bytes(1), StandardOpenOption.APPEND);
+    }
+    assertTrue(Files.getLastModifiedTime(file).compareTo(time) > 0, "another stream wrote later");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.skerry.testkit.contract;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
@@ -12,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.net.URI;
@@ -36,7 +39,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the `WatchService` contract while another client modifies the watched directories.
 @ExtendWith(SharedCluster.class)
@@ -212,6 +218,53 @@ class WatchServiceTest {
               () ->
                   Thread.getAllStackTraces().keySet().stream()
                       .noneMatch(it -> it.getName().startsWith("skerry-watch")));
+    }
+  }
+
+  /// Renames and replaces entries of `dir`, and returns the events of `watched`, its alias.
+  private static List<String> eventsOfRenames(Path dir, Path watched) throws Exception {
+    for (String name : List.of("a", "b", "c", "../outside", "../other")) {
+      Files.writeString(dir.resolve(name).normalize(), name);
+    }
+    Files.createDirectory(dir.resolve("d"));
+    Files.createDirectory(dir.resolve("e"));
+    try (WatchService service = watched.getFileSystem().newWatchService()) {
+      watched.register(service, ENTRY_CREATE, ENTRY_DELETE);
+      Files.move(dir.resolve("a"), dir.resolve("b"), ATOMIC_MOVE);
+      Files.move(dir.resolveSibling("outside"), dir.resolve("c"), ATOMIC_MOVE);
+      Files.move(dir.resolve("b"), dir.resolveSibling("other"), ATOMIC_MOVE);
+      Files.move(dir.resolve("d"), dir.resolve("e"), ATOMIC_MOVE);
+      Files.createLink(dir.resolve("link"), dir.resolve("c"));
+      Files.delete(dir.resolve("c"));
+      Files.createFile(dir.resolve("c"));
+      return take(service, 9);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void renamesAreReportedAsByTheDefaultFileSystem(@TempDir Path local) throws Exception {
+    Path expected = Files.createDirectory(local.resolve("watched"));
+    Path dir = Files.createDirectories(home.resolve("renames/watched"));
+    assertEquals(eventsOfRenames(expected, expected), eventsOfRenames(dir, watcherPath(dir)));
+  }
+
+  @Test
+  void nameThatNeverCeasesToExistIsReportedAsCreated(LocalCluster shared) throws Exception {
+    Path dir = Files.createDirectory(home.resolve("replaced"));
+    Path source = Files.writeString(dir.resolve("a"), "a");
+    Path target = Files.writeString(dir.resolve("b"), "b");
+    try (WatchService service = watching.newWatchService();
+        Skerry client = shared.connect("alice")) {
+      watcherPath(dir).register(service, ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY);
+      client.files().exchange(source.toString(), target.toString());
+      assertEquals(List.of("CREATE a", "CREATE b"), take(service, 2));
+      Files.copy(source, target, REPLACE_EXISTING);
+      assertEquals(List.of("CREATE b", "MODIFY b"), take(service, 2));
+      client.files().renameWithWhiteout(source.toString(), target.toString(), true);
+      assertEquals(List.of("DELETE a", "CREATE b", "CREATE a"), take(service, 3));
+      Files.copy(target, dir.resolve("c"));
+      assertEquals(List.of("CREATE c", "MODIFY c"), take(service, 2));
     }
   }
 }

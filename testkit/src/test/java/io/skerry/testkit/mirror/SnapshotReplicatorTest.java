@@ -19,6 +19,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.spi.InodePath;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.FileType;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.Verification;
@@ -104,6 +105,21 @@ class SnapshotReplicatorTest {
     }
     mirror();
     assertEquals(0, mirror().changes());
+  }
+
+  @Test
+  void unnamedFileIsMirroredOnceItIsLinkedAndSoIsAWhiteout() throws IOException {
+    try (FileEditor file = files.edit(source + "/any", CreateOptions.defaults().unnamed())) {
+      file.write(0, new byte[100], 0, 100);
+      file.sync();
+      assertEquals(0, mirror().bytes());
+      files.createLink(source + "/named", file.inodePath());
+    }
+    assertEquals(100, mirror().bytes());
+    files.renameWithWhiteout(source + "/named", source + "/moved", /* replace= */ false);
+    mirror();
+    assertEquals(100, files.stat(target + "/moved").size());
+    assertEquals(FileType.CHARACTER_DEVICE, files.stat(target + "/named").type());
   }
 
   @Test

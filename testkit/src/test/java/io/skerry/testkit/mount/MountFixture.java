@@ -40,7 +40,8 @@ abstract class MountFixture {
   static final StandardOpenOption WRITE = StandardOpenOption.WRITE;
   static final StandardOpenOption CREATE = StandardOpenOption.CREATE;
 
-  /// Defines `call`, which invokes a libc function and returns "ok" or the errno name.
+  /// Defines `call`, which invokes a libc function and returns "ok" or the errno name, and `flink`,
+  /// which gives an open file a name.
   private static final String PYTHON_PREAMBLE =
       """
       import ctypes, errno, mmap, os
@@ -49,6 +50,8 @@ abstract class MountFixture {
       def call(name, *arguments):
         failed = getattr(libc, name)(*arguments) < 0
         return errno.errorcode[ctypes.get_errno()] if failed else 'ok'
+      def flink(file, name):
+        return call('linkat', -100, f'/proc/self/fd/{file}'.encode(), -100, name.encode(), 0x400)
       """;
 
   @TempDir Path directory = Path.of("");
@@ -84,6 +87,11 @@ abstract class MountFixture {
   final Path dir(String name) throws IOException {
     Path demo = shared.orElseThrow().dir(cluster.orElseThrow(), name);
     return demo.resolve(remote.substring("/demo/".length()));
+  }
+
+  /// Returns the log of the named shared mount, which must be running.
+  final String log(String name) {
+    return shared.orElseThrow().log(name);
   }
 
   /// Starts a private mount of the test's directory.

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// fcntl(2).
 final class MountLocksTest extends MountFixture {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String SELECT = "select n from t order by n";
 
   private static Process flock(Path file, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("flock"));
@@ -104,15 +105,154 @@ final class MountLocksTest extends MountFixture {
   }
 
   @Test
-  void locksOfKilledMountExpire() throws Exception {
-    MountProcess killed = mount("one");
-    Path one = killed.dir().resolve("f");
+  void locksOfUnreachableMountExpireAndItsDatabaseWritesAreFenced() throws Exception {
+    MountProcess paused = mount("one");
     Path other = dir("other").resolve("f");
-    Files.createFile(one);
-    Process holder = flock(one, "cat");
+    Files.createFile(other);
+    Process holder = flock(paused.dir().resolve("f"), "cat");
     await().atMost(TIMEOUT).until(() -> isLocked(other));
-    killed.kill();
-    assertEquals(0, awaitExit(flock(other, "true"))); // blocks until the session expires
+    try (var former = new Sqlite(paused.dir(), "rwc");
+        var successor = new Sqlite(dir("other"), "rwc")) {
+      assertEquals("", former.run("pragma journal_mode=wal", "create table t(n)", insert(1)));
+      assertEquals("", former.run("pragma synchronous=off", insert(8))); // stays buffered
+      shell(directory, "kill -STOP " + paused.pid());
+      try {
+        assertEquals(0, awaitExit(flock(other, "true"))); // blocks until the session expires
+        assertEquals("1 2", successor.run(insert(2), SELECT));
+      } finally {
+        shell(directory, "kill -CONT " + paused.pid());
+      }
+      former.exit(); // tries to commit the buffered row and to checkpoint
+      assertEquals("", successor.run(insert(3)));
+      successor.kill(); // leaves the log to be recovered
+    }
     holder.destroyForcibly().waitFor();
+    try (var again = new Sqlite(dir("other"), "rw")) {
+      assertEquals("1 2 3", again.run(SELECT));
+    }
+  }
+
+  /// A process with one connection to the SQLite database `db`.
+  private static final class Sqlite implements AutoCloseable {
+    private static final String SCRIPT =
+        """
+        import sqlite3, sys
+        db = sqlite3.connect(sys.argv[1], uri=True, isolation_level=None)
+        for statement in sys.stdin:
+          try: print(*[row[0] for row in db.execute(statement)], flush=True)
+          except sqlite3.Error: print('failed', flush=True)
+        db.close()
+        """;
+
+    private final Process process;
+
+    Sqlite(Path dir, String mode) throws IOException {
+      String uri = "file:" + dir.resolve("db") + "?mode=" + mode;
+      process = new ProcessBuilder("python3", "-c", SCRIPT, uri).redirectErrorStream(true).start();
+    }
+
+    /// Returns the first column of the last statement's rows, or "failed" after any error.
+    String run(String... statements) throws IOException {
+      String result = "";
+      for (int i = 0; i < statements.length && !"failed".equals(result); i++) {
+        process.outputWriter().append(statements[i]).append('\n').flush();
+        result = process.inputReader().readLine();
+      }
+      return result;
+    }
+
+    void kill() throws InterruptedException {
+      process.destroyForcibly().waitFor();
+    }
+
+    /// Closes the connection.
+    void exit() throws IOException {
+      process.outputWriter().close();
+      process.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
+    @Override
+    public void close() throws IOException {
+      exit();
+    }
+  }
+
+  @Test
+  void sqliteInWalModeIsUsableFromOneMountAtATime() throws Exception {
+    try (var first = new Sqlite(dir("one"), "rwc");
+        var second = new Sqlite(dir("one"), "rwc");
+        var remote = new Sqlite(dir("other"), "rwc")) {
+      assertEquals("", first.run("pragma journal_mode=wal", "create table t(n)", insert(1)));
+      assertEquals("1 2", second.run("pragma synchronous=off", insert(2), SELECT));
+      assertEquals("failed", remote.run(insert(9)));
+      try (var reader = new Sqlite(dir("other"), "ro")) {
+        assertEquals("failed", reader.run(SELECT));
+      }
+      assertTrue(log("other").contains("/db-shm: the database is open on another mount"));
+      assertEquals("1 2 3", first.run(insert(3), "pragma wal_checkpoint(truncate)", SELECT));
+      first.exit();
+      assertEquals("failed", remote.run(SELECT));
+      assertEquals("", second.run(insert(4)));
+      second.exit();
+
+      // The refused connection has kept the database and its log open.
+      assertEquals("1 2 3 4 5", remote.run(insert(5), SELECT));
+    }
+    try (var again = new Sqlite(dir("one"), "rw")) {
+      assertEquals("1 2 3 4 5", again.run(SELECT));
+    }
+  }
+
+  @Test
+  void sqliteWithRollbackJournalIsSharedBetweenMounts() throws Exception {
+    try (var first = new Sqlite(dir("one"), "rwc");
+        var second = new Sqlite(dir("other"), "rwc")) {
+      assertEquals("", first.run("create table t(n)", insert(1)));
+      assertEquals("1 2", second.run(insert(2), SELECT));
+      assertEquals("1 2 3", first.run(insert(3), SELECT));
+    }
+  }
+
+  private static String insert(int value) {
+    return "insert into t values(" + value + ")";
+  }
+
+  /// Makes the calls with which these libraries attach to their shared memory.
+  @Test
+  void sharedMemoryOfLmdbAndBerkeleyDbIsRefusedOnSecondMount() throws Exception {
+    String script =
+        """
+        import fcntl
+        def attach(path, size):
+          try:
+            file = os.open(path, os.O_CREAT | os.O_RDWR)
+            os.ftruncate(file, size)
+            if '__db' not in path: fcntl.lockf(file, fcntl.LOCK_SH, 1, 0)
+            return 'ok'
+          except OSError as e: return errno.errorcode[e.errno]
+        for name, size in ('lock.mdb', 8192), ('x-lock', 8192), ('__db.001', 8192), ('y-lock', 0):
+          print(attach(name, size), attach(name, size), attach('%s/' + name, size))
+        """
+            .formatted(dir("other"));
+    assertEquals("ok ok ENOLCK\n".repeat(3) + "ok ok ok", python(dir("one"), script));
+  }
+
+  @Test
+  void unlockCommitsWhatWasStoredThroughAMapping() throws Exception {
+    Files.write(dir("one").resolve("f"), new byte[1]);
+    String script =
+        """
+        import fcntl
+        files = [os.open(path, os.O_RDWR) for path in ('f', '%s/f')]
+        maps = [mmap.mmap(file, 1) for file in files]
+        for lock in fcntl.lockf, fcntl.flock:
+          for i in 0, 1, 1, 0, 1, 0:
+            lock(files[i], fcntl.LOCK_EX)
+            maps[i][0] += 1
+            lock(files[i], fcntl.LOCK_UN)
+        print(maps[0][0])
+        """
+            .formatted(dir("other"));
+    assertEquals("12", python(dir("one"), script));
   }
 }

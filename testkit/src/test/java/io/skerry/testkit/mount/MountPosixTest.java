@@ -2,8 +2,11 @@ package io.skerry.testkit.mount;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.client.AclEntry;
+import io.skerry.client.ChangeEvent;
+import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.FileType;
@@ -14,7 +17,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -289,14 +294,11 @@ class MountPosixTest extends MountFixture {
         f = os.open('file', os.O_CREAT | os.O_RDWR)
         for _ in range(3):
           label = call('fsetxattr', f, b'other.label', b'x', long(1), 0)
-          whiteout = call('renameat2', -100, b'file', -100, b'moved', 4)
-        print(*[each.replace('ENOTSUP', 'EOPNOTSUPP') for each in (label, whiteout)])
+        print(label.replace('ENOTSUP', 'EOPNOTSUPP'))
         """;
-    assertEquals("EOPNOTSUPP EINVAL", python(mount.dir(), script));
-    for (String operation : List.of("SetExtendedAttribute", "Rename")) {
-      long lines = mount.log().lines().filter(line -> line.contains(operation + ": ")).count();
-      assertEquals(1, lines, mount.log());
-    }
+    assertEquals("EOPNOTSUPP", python(mount.dir(), script));
+    long lines = mount.log().lines().filter(it -> it.contains("SetExtendedAttribute: ")).count();
+    assertEquals(1, lines, mount.log());
   }
 
   @Test
@@ -333,5 +335,73 @@ class MountPosixTest extends MountFixture {
         """;
     assertEquals("hello", python(dir("one"), script));
     assertEquals(FileType.SOCKET, files().stat(remote + "/socket").type());
+  }
+
+  @Test
+  void temporaryFileIsInvisibleUntilItIsLinkedWithAllItsData() throws Exception {
+    String script =
+        """
+        os.umask(0o027)
+        os.mkdir('sub')
+        before = os.stat('.')
+        file = os.open('.', os.O_TMPFILE | os.O_RDWR, 0o666)
+        os.write(file, bytes(200000))
+        os.fsync(file)
+        os.setxattr(file, 'user.tag', b'kept')
+        status = os.fstat(file)
+        assert (status.st_nlink, status.st_mode, status.st_size) == (0, 0o100640, 200000), status
+        assert os.listdir('%1$s') == ['sub'] and os.stat('.') == before
+        os.write(file, b'end')
+        assert open(f'/proc/self/fd/{file}', 'rb').read() == bytes(200000) + b'end'
+        print(flink(file, 'sub'), flink(file, 'sub/named'), os.fstat(file).st_nlink)
+        linked = os.stat('%1$s/sub/named')
+        print(linked.st_size, linked.st_ino == status.st_ino, os.getxattr('sub/named', 'user.tag'))
+        print(flink(os.open('.', os.O_TMPFILE | os.O_WRONLY | os.O_EXCL), 'never'))
+        os.chmod('sub', 0o500)
+        print(call('open', b'sub', os.O_TMPFILE | os.O_RDWR, 0o600))
+        """
+            .formatted(dir("other"));
+    try (ChangeFeed feed = files().watch(remote)) {
+      assertEquals("EEXIST ok 1\n200003 True b'kept'\nENOENT\nEACCES", python(dir("one"), script));
+      List<String> events = new ArrayList<>();
+      while (events.size() < 3) {
+        List<ChangeEvent> next = feed.next(Duration.ofSeconds(20));
+        assertFalse(next.isEmpty(), events::toString);
+        next.forEach(it -> events.add(it.kind() + " " + it.path().substring(remote.length())));
+      }
+      assertEquals(List.of("CREATED /sub", "CREATED /sub/named", "ATTRIBUTES /sub"), events);
+    }
+  }
+
+  @Test
+  void inotifyReportsOnlyLocalChanges() throws Exception {
+    String script =
+        """
+        events = libc.inotify_init()
+        call('inotify_add_watch', events, b'.', 0x100) # IN_CREATE
+        open('%s/remote', 'w').close()
+        os.stat('remote')
+        open('local', 'w').close()
+        print(os.read(events, 4096)[16:].rstrip(bytes(1)))
+        """
+            .formatted(dir("other"));
+    assertEquals("b'local'", python(dir("one"), script));
+  }
+
+  @Test
+  void ordinaryUserCreatesWhiteoutsButNoOtherDevices() throws Exception {
+    String script =
+        """
+        open('z', 'w').close()
+        print(call('renameat2', -100, b'z', -100, b'a', 4), os.path.isfile('a'))
+        print(call('renameat2', -100, b'a', -100, b'z', 5), os.path.isfile('a'))
+        for directory in '.', '%s':
+          print(oct(os.stat(directory + '/z').st_mode), os.stat(directory + '/z').st_rdev)
+        for mode, device in (0o20600, 0), (0o20600, 0x103), (0o60600, 0):
+          print(call('mknod', b'%%o-%%d' %% (mode, device), mode, long(device)))
+        """
+            .formatted(dir("other"));
+    assertEquals(
+        "ok True\nEEXIST True\n0o20000 0\n0o20000 0\nok\nEPERM\nEPERM", python(dir("one"), script));
   }
 }

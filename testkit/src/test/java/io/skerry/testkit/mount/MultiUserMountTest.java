@@ -370,4 +370,37 @@ class MultiUserMountTest {
     assertEquals(
         "1000000000:4294967294\n4294967294:2147483648", MountFixture.shell(mount("admin"), script));
   }
+
+  @Test
+  void servesAsUpperLayerOfOverlay() throws Exception {
+    String script =
+        """
+        set -e; m=%s; umask 022
+        mkdir -p low/dir/sub low/tree merged $m/up $m/work
+        for f in edited moved removed dir/sub/old tree/leaf; do echo low >low/$f; done
+        ln -s edited low/link; chown 7:8 low/edited; touch -d @5 low/moved
+        chown 7:8 low/moved; chmod 6755 low/moved
+        layers=lowerdir=$PWD/low,upperdir=$m/up,workdir=$m/work,userxattr
+        mount -t overlay none -o $layers merged; trap 'umount merged' EXIT
+        (cd merged; echo up >>edited; mv moved renamed; ln renamed second; rm removed
+         chown -h 9 link; rm -r dir; mkdir dir; echo new >dir/new; mv tree grove)
+        umount merged; mount -t overlay none -o $layers merged
+        find merged -mindepth 1 -printf '%%P:%%y ' | xargs -n 1 | sort | xargs
+        cat merged/edited; stat -c %%u:%%g merged/edited merged/link
+        stat -c '%%Y %%h %%a %%u' merged/renamed
+        find $m/up -type c -printf '%%P\\n' | sort | xargs
+        """
+            .formatted(mount("admin"));
+    assertEquals(
+        """
+        dir/new:f dir:d edited:f grove/leaf:f grove:d link:l renamed:f second:f
+        low
+        up
+        7:8
+        9:0
+        5 2 6755 7
+        moved removed tree\
+        """,
+        MountFixture.shell(directory, "export LC_ALL=C; " + script));
+  }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -53,6 +54,10 @@ final class SharedMounts implements ParameterResolver {
         mounts.put(name, mount);
       }
       return mount.dir();
+    }
+
+    synchronized String log(String name) {
+      return Objects.requireNonNull(mounts.get(name)).log();
     }
 
     @Override

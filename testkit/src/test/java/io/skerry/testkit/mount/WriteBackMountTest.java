@@ -43,7 +43,8 @@ class WriteBackMountTest extends MountFixture {
   @Test
   void otherClientsSeeTheAcknowledgedAttributesAndInodeNumbers() throws Exception {
     MountProcess mount = mountWriteBack();
-    String listing = "stat -c '%n %i %a %u %g %s %Y' new/dir new/dir/file new/dir/link";
+    String listing =
+        "stat -c '%n %i %a %u %g %s %b %h %x %y %z' new new/dir new/dir/file new/dir/link";
     String before =
         shell(
             mount.dir(),
@@ -52,8 +53,11 @@ class WriteBackMountTest extends MountFixture {
             chmod 440 new/dir/file && touch -h -d @5 new/dir/file new/dir && chmod 550 new/dir &&
             """
                 + listing);
-    assertEquals(3, before.lines().count(), before);
+    assertEquals(4, before.lines().count(), before);
     assertEquals(before, shell(dir("one"), listing));
+    assertEquals(before, shell(mount.dir(), listing));
+    assertCommitsAndRecallsChangeNoAttribute(mount.dir());
+    assertTemporaryFileCanBeLinkedIntoQueuedDirectory(mount.dir());
     assertEquals(
         "ok",
         python(
@@ -66,6 +70,45 @@ class WriteBackMountTest extends MountFixture {
             """));
     mount.stop();
     assertArrayEquals(new byte[1_500_000], readCommitted("objects/large"));
+  }
+
+  /// An archiver takes any difference for a modification.
+  private void assertCommitsAndRecallsChangeNoAttribute(Path dir) throws Exception {
+    String script =
+        """
+        def status(path):
+          s = os.lstat(path)
+          return path, tuple(s), s.st_blocks, s.st_atime_ns, s.st_mtime_ns, s.st_ctime_ns
+        for top in 'synced', 'recalled':
+          for name in 'a/b', 'from', 'to', 'emptied': os.makedirs(f'{top}/{name}')
+          for name in 'a/f', 'from/f', 'emptied/f', 'a/g':
+            with open(f'{top}/{name}', 'w') as file: file.write('x' * 20000)
+          os.chmod(f'{top}/a/f', 0o600)
+          os.rename(f'{top}/from/f', f'{top}/to/f')
+          os.rename(f'{top}/a/g', f'{top}/a/h')
+          os.unlink(f'{top}/emptied/f')
+          os.symlink('f', f'{top}/a/link')
+          os.chmod(f'{top}/a/b', 0o700)
+          unclosed = os.open(f'{top}/a/open', os.O_CREAT | os.O_WRONLY)
+          os.write(unclosed, b'data')
+          names = '. a a/b a/f a/h a/link a/open from to to/f emptied'.split()
+          before = [status(f'{top}/{name}') for name in names]
+          os.fsync(os.open(top, 0)) if top == 'synced' else os.listdir(f'%s/{top}')
+          for old in before: assert status(old[0]) == old, (old, status(old[0]))
+        """
+            .formatted(dir("one"));
+    assertEquals("", python(dir, script));
+  }
+
+  private void assertTemporaryFileCanBeLinkedIntoQueuedDirectory(Path dir) throws Exception {
+    String script =
+        """
+        os.makedirs('queued/dir')
+        file = os.open('queued/dir', os.O_TMPFILE | os.O_WRONLY, 0o644)
+        os.write(file, b'data')
+        print(flink(file, 'queued/dir/f'), open('queued/dir/f').read(), os.listdir('queued/dir'))
+        """;
+    assertEquals("ok data ['f']", python(dir, script));
   }
 
   @Test

@@ -176,6 +176,12 @@ final class FeaturesIT {
     assertEquals(1_000_000_000_123L, status.getModificationTime());
     assertEquals("alice", status.getOwner());
     assertThrows(AccessControlException.class, () -> files.setOwner(file, "bob", null));
+
+    try (FSDataOutputStream out = files.create(file, /* overwrite= */ true)) {
+      out.write(1);
+      files.setTimes(file, 5_000, -1);
+    }
+    assertEquals(5_000, files.getFileStatus(file).getModificationTime());
   }
 
   @Test

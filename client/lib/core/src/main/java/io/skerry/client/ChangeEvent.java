@@ -8,6 +8,8 @@ import java.util.Optional;
 ///
 /// @param sequence position in the namespace's order of changes; watchers of a subtree see gaps
 /// @param kind the kind of change
+/// @param replaced for [Kind#REMOVED], whether another entry took the name atomically, so that the
+///   name never ceased to exist. That entry has an event of its own.
 /// @param path the affected path at the time of the change
 /// @param from the previous location, for a move within the watched tree
 /// @param subject the affected file or directory
@@ -18,6 +20,7 @@ import java.util.Optional;
 public record ChangeEvent(
     long sequence,
     Kind kind,
+    boolean replaced,
     String path,
     Optional<Origin> from,
     Subject subject,

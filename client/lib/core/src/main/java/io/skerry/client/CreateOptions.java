@@ -35,6 +35,8 @@ public record CreateOptions(
     /// Fail with ALREADY_EXISTS on the first sync or close; until then the new file is invisible.
     /// This halves the metadata work and suits small files and files that must appear complete.
     FAIL_AT_COMMIT,
+    /// Leave it alone, because the new file gets no name; see [CreateOptions#unnamed].
+    IGNORE,
     /// Replace the data atomically on sync or close.
     REPLACE,
     /// Keep the existing data except where it is overwritten.
@@ -118,11 +120,18 @@ public record CreateOptions(
     return with(it -> it.ifExists = IfExists.FAIL_AT_COMMIT);
   }
 
+  /// Returns options that create a file without a name in the path's directory, like `O_TMPFILE`.
+  /// The file counts toward quotas, and is deleted after it is closed or its client has failed. To
+  /// keep it, sync it and pass [FileEditor#inodePath] to [FileSystem#createLink].
+  public CreateOptions unnamed() {
+    return with(it -> it.ifExists = IfExists.IGNORE);
+  }
+
   /// Returns whether these options accept an existing file.
   public boolean mayExist() {
     return switch (ifExists) {
       case REPLACE, UPDATE, APPEND -> true;
-      case FAIL, FAIL_AT_COMMIT -> false;
+      case FAIL, FAIL_AT_COMMIT, IGNORE -> false;
     };
   }
 

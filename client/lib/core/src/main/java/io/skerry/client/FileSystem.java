@@ -211,6 +211,10 @@ public interface FileSystem {
   ///   entries
   void rename(String source, String target, boolean replace) throws SkerryException;
 
+  /// Like [#rename], and atomically leaves the character device 0:0 at `source`, like
+  /// `RENAME_WHITEOUT`.
+  void renameWithWhiteout(String source, String target, boolean replace) throws SkerryException;
+
   /// Atomically swaps two existing entries, like `RENAME_EXCHANGE`.
   void exchange(String first, String second) throws SkerryException;
 
@@ -299,7 +303,8 @@ public interface FileSystem {
   }
 
   /// Sets the access time, the modification time or both. Empty values are left unchanged. Reads
-  /// never update the access time.
+  /// never update the access time. Committing data that this client wrote before the call does not
+  /// change the modification time again.
   ///
   /// @throws SkerryException NOT_PERMITTED unless the caller is the owner or an administrator
   FileStatus setTimes(

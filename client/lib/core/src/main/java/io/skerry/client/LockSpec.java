@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 /// Describes an advisory lock. Locks conflict only with other locks; they do not block reads or
 /// writes.
 ///
-/// @param kind byte-range or whole-file; the two kinds are independent
+/// @param kind locks of different kinds are independent
 /// @param start offset of the first byte
 /// @param end offset of the last byte, inclusive; `Long.MAX_VALUE` for no upper bound
 /// @param exclusive whether the lock is exclusive rather than shared
@@ -19,7 +19,10 @@ public record LockSpec(
     /// A byte range, as with `fcntl(2)`.
     RANGE,
     /// The whole file, as with `flock(2)`.
-    FILE
+    FILE,
+    /// A byte range that a mount locks for itself, to keep the shared memory of a database on one
+    /// machine. Applications must not use this kind.
+    SHARED_MEMORY
   }
 
   public LockSpec {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.delegation.WriteDelegationRules;
 import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
@@ -33,6 +34,9 @@ final class CommandCompletion {
     ReencryptionQueue.track(overlay);
     RevocationRecorder.apply(overlay, caller, !(command instanceof RevokeCredential));
     overlay.runDeferred();
+    if (command instanceof DelegatedCommand delegated) {
+      delegated.applyTimes(overlay, entries.added());
+    }
     return entries;
   }
 }

@@ -9,6 +9,7 @@ import io.skerry.metadata.command.fs.OpenForWrite;
 import io.skerry.metadata.command.fs.SetExactAttributes;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.session.UsedInodes;
@@ -21,14 +22,32 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.WriteDelegationId;
 import java.util.List;
+import java.util.Optional;
 
 /// Executes a command under a write delegation. Outcome: that of the command.
 ///
 /// @param inode the reserved ID, if the command creates an inode
 /// @param command a [MakeDirectory] anywhere, a [CreateEntry] in a covered directory, or a
 ///   [SetExactAttributes] or [OpenForWrite] of a covered inode
-public record DelegatedCommand(WriteDelegationId delegation, long inode, ClientCommand command)
+/// @param times only for a [CreateEntry] or [SetExactAttributes]
+public record DelegatedCommand(
+    WriteDelegationId delegation,
+    long inode,
+    ClientCommand command,
+    Optional<AcknowledgedTimes> times)
     implements ClientCommand {
+  /// Creates a command whose changes get the leader's time.
+  public DelegatedCommand(WriteDelegationId delegation, long inode, ClientCommand command) {
+    this(delegation, inode, command, Optional.empty());
+  }
+
+  /// Applies [#times]. Must follow all rules that take the current time from a changed inode.
+  ///
+  /// @param added the entries that this command has added
+  public void applyTimes(Overlay changes, List<Dentry> added) {
+    times.ifPresent(it -> it.apply(changes, inode, added));
+  }
+
   @Override
   public CommandProperties properties() {
     return command.properties();

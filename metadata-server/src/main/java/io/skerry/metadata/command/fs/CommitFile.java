@@ -69,9 +69,15 @@ public record CommitFile(
   ///
   /// @param atimeNanos empty leaves it unchanged
   /// @param mtimeNanos empty uses the time of the write
-  public record Attributes(OptionalInt mode, OptionalLong atimeNanos, OptionalLong mtimeNanos) {
+  /// @param keepMtime whether an empty `mtimeNanos` leaves it unchanged instead
+  public record Attributes(
+      OptionalInt mode, OptionalLong atimeNanos, OptionalLong mtimeNanos, boolean keepMtime) {
     public static final Attributes NONE =
         new Attributes(OptionalInt.empty(), OptionalLong.empty(), OptionalLong.empty());
+
+    public Attributes(OptionalInt mode, OptionalLong atimeNanos, OptionalLong mtimeNanos) {
+      this(mode, atimeNanos, mtimeNanos, false);
+    }
   }
 
   public CommitFile {
@@ -186,7 +192,7 @@ public record CommitFile(
     boolean setsAttributes =
         !attributes.equals(Attributes.NONE) && Permissions.isOwnerOrSuperuser(caller, file);
     return setsAttributes
-        ? FileKeys.markExposedIfRestricted(changed, withAttributes(changed))
+        ? FileKeys.markExposedIfRestricted(changed, withAttributes(changed, file))
         : changed;
   }
 
@@ -203,7 +209,7 @@ public record CommitFile(
         .withOwnership(Permissions.afterWrite(caller, file.ownership()));
   }
 
-  private Inode withAttributes(Inode file) {
+  private Inode withAttributes(Inode file, Inode before) {
     Inode.Ownership ownership = file.ownership();
     int mode =
         attributes.mode().isPresent()
@@ -211,7 +217,8 @@ public record CommitFile(
             : ownership.mode();
     Inode.Times times = file.times();
     long atime = attributes.atimeNanos().orElse(times.atimeNanos());
-    long mtime = attributes.mtimeNanos().orElse(times.mtimeNanos());
+    Inode dated = attributes.keepMtime() ? before : file;
+    long mtime = attributes.mtimeNanos().orElse(dated.times().mtimeNanos());
     return file.withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode))
         .withTimes(new Inode.Times(atime, mtime, nowNanos));
   }

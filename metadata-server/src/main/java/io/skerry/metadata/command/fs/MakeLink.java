@@ -7,7 +7,10 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -20,6 +23,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import java.util.Optional;
 
 /// Creates a hard link. Outcome: the inode ID.
 public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTarget target)
@@ -49,7 +53,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
       throw notPermitted("Hard links to directories are not allowed; use a symbolic link");
     }
     if (file.links() == 0) {
-      throw notFound("The file has been deleted");
+      return linkUnnamed(state, file, slot);
     }
     if (file.links() >= MAX_LINKS) {
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
@@ -62,6 +66,30 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
     return Outcome.done(linked.id().value());
+  }
+
+  /// Gives a [CreateUnnamedFile] its first name. Shares apply as if it moved from its directory.
+  private Outcome linkUnnamed(Overlay state, Inode file, PathWalk.Slot slot)
+      throws RejectedException {
+    InodeId origin = new InodeId(file.parent());
+    RowKey<StagedInode> staged =
+        StagedInode.Destination.unnamed(file.namespace(), origin).key(file.id());
+    if (state.get(staged).isEmpty()) {
+      throw notFound("The file has been deleted");
+    }
+    if (FileKeys.isDestroyed(state, file.namespace(), file.fileKey())) {
+      throw new RejectedException(ErrorCode.KEY_DESTROYED);
+    }
+    state.delete(staged);
+    Inode linked = file.withLinks(1).withCtime(nowNanos);
+    state.put(linked);
+    new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
+    Optional<Inode> from =
+        state.get(Inode.key(file.namespace(), origin)).filter(it -> it.links() > 0);
+    if (from.isPresent()) {
+      new MovedTree(state, caller, nowNanos).update(file.key(), from.get(), slot.directory());
+    }
+    return Outcome.done(file.id().value());
   }
 
   /// A new link must not bypass directory permissions, including those of a deleted tree, which may

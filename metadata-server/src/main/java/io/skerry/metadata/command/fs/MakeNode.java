@@ -38,10 +38,15 @@ public record MakeNode(
     PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     Inodes inodes = new Inodes(state, nowNanos);
     inodes.requireCreatable(caller, slot);
-    if (isDevice && !caller.superuser()) {
+    if (needsSuperuser(type, device) && !caller.superuser()) {
       throw notPermitted("Only an administrator may create device files");
     }
     Inodes.Spec spec = new Inodes.Spec(type, mode, "", 0, isDevice ? device : 0);
     return Outcome.done(inodes.create(caller, slot, spec).id().value());
+  }
+
+  /// As on Linux, any user may create a whiteout, the character device 0:0, which opens nothing.
+  static boolean needsSuperuser(FileType type, long device) {
+    return type == FileType.BLOCK_DEVICE || (type == FileType.CHARACTER_DEVICE && device != 0);
   }
 }

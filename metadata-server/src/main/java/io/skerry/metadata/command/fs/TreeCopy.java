@@ -143,9 +143,8 @@ final class TreeCopy {
   }
 
   private Inode copySpecial(Inode original, PathWalk.Slot slot) throws RejectedException {
-    boolean device =
-        original.type() == FileType.CHARACTER_DEVICE || original.type() == FileType.BLOCK_DEVICE;
-    if (device && !command.caller().superuser()) {
+    if (MakeNode.needsSuperuser(original.type(), original.extras().device())
+        && !command.caller().superuser()) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED);
     }
     others++;

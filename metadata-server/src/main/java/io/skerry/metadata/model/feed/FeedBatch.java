@@ -87,8 +87,19 @@ public record FeedBatch(
   /// @param from the previous location of a renamed entry
   /// @param subject the inode's state after the change, or before it for a removal
   /// @param principal the principal that made the change
+  /// @param replaced for a removal, whether another entry took the name in the same command
   public record Event(
-      Kind kind, Location location, Location from, Subject subject, String principal) {}
+      Kind kind,
+      Location location,
+      Location from,
+      Subject subject,
+      String principal,
+      boolean replaced) {
+    /// Creates an event that is not a replacement.
+    public Event(Kind kind, Location location, Location from, Subject subject, String principal) {
+      this(kind, location, from, subject, principal, false);
+    }
+  }
 
   /// The inode that an event concerns.
   ///

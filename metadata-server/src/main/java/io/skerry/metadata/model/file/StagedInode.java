@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.PosixId;
 import java.util.OptionalLong;
 
 /// An unlinked file that is being written and will be published under a name (ADR 0033).
@@ -28,6 +29,16 @@ public record StagedInode(
     implements Row {
   /// A name that one user intends to create. The directory may no longer exist.
   public record Destination(int namespace, InodeId directory, int uid, Name name) {
+    /// Returns the destination of the files that were created without a name, as with `O_TMPFILE`.
+    /// No caller has its uid, so no upload can address or supersede them.
+    public static Destination unnamed(int namespace, InodeId directory) {
+      return new Destination(namespace, directory, PosixId.INVALID, new Name("#"));
+    }
+
+    public boolean isUnnamed() {
+      return uid == PosixId.INVALID;
+    }
+
     /// Returns the range of the files staged for this destination, oldest first.
     public RowRange<StagedInode> attempts() {
       return prefix().range(Table.STAGED);

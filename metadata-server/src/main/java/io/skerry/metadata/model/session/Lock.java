@@ -30,7 +30,9 @@ public record Lock(
     /// A byte-range lock, as in fcntl(2).
     RANGE(1),
     /// A whole-file lock, as in flock(2).
-    FILE(2);
+    FILE(2),
+    /// A byte-range lock with which a mount guards shared memory (ADR 0058).
+    SHARED_MEMORY(3);
 
     private final int number;
 

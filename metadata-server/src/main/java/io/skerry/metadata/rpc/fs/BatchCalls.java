@@ -3,6 +3,8 @@ package io.skerry.metadata.rpc.fs;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.batch.RejectedStep;
+import io.skerry.metadata.command.delegation.AcknowledgedTimes;
+import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.fs.CreateEntry;
 import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
@@ -65,9 +67,7 @@ final class BatchCalls {
     List<ClientCommand> steps = new ArrayList<>();
     for (BatchEntry entry : request.getEntriesList()) {
       try {
-        steps.add(
-            WriteDelegationCalls.delegated(
-                scope.id(), scope.resolved(), entry.getInode(), step(scope, entry)));
+        steps.add(delegated(scope, entry));
       } catch (RpcException e) {
         if (e.code().retryable() || e.code() == ErrorCode.UNAVAILABLE) {
           throw e;
@@ -82,6 +82,21 @@ final class BatchCalls {
         new CommandSequence(namespace, steps),
         call,
         (applied, view) -> reply(scope, applied, view));
+  }
+
+  private ClientCommand delegated(Scope scope, BatchEntry entry) {
+    ClientCommand command =
+        WriteDelegationCalls.delegated(
+            scope.id(), scope.resolved(), entry.getInode(), step(scope, entry));
+    if (!entry.hasCtimeNanos()) {
+      return command;
+    }
+    if (!(command instanceof DelegatedCommand it)) {
+      throw RpcException.invalid("choosing a change time requires a write delegation");
+    }
+    var times = new AcknowledgedTimes(entry.getCtimeNanos(), entry.getDirectoryTimeNanos());
+    return new DelegatedCommand(
+        it.delegation(), it.inode(), it.command(), Optional.of(times.near(scope.nowNanos())));
   }
 
   private ClientCommand step(Scope scope, BatchEntry entry) {

@@ -8,6 +8,7 @@ import io.skerry.metadata.command.fs.CloneTree;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.Concatenate;
 import io.skerry.metadata.command.fs.CreateFile;
+import io.skerry.metadata.command.fs.CreateUnnamedFile;
 import io.skerry.metadata.command.fs.OpenForWrite;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.model.file.Inode;
@@ -27,6 +28,7 @@ import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.AllocateChunksReply;
@@ -86,13 +88,17 @@ public final class ContentCalls {
 
   void createFile(CreateFileRequest request, Responses.PendingCall<WriteHandleReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    CreateFile command =
-        new CreateFile(
-            mutations.nowNanos(),
-            resolved.caller(),
-            resolved.target(),
-            RequestMapper.mode(request.getMode(), request.getUmask()),
-            initialState(request, resolved.location()));
+    long now = mutations.nowNanos();
+    Mode mode = RequestMapper.mode(request.getMode(), request.getUmask());
+    CreateFile.InitialData data = initialState(request, resolved.location());
+    ClientCommand command;
+    if (!request.getUnnamed()) {
+      command = new CreateFile(now, resolved.caller(), resolved.target(), mode, data);
+    } else if (data instanceof CreateFile.Empty empty) {
+      command = new CreateUnnamedFile(now, resolved.caller(), resolved.target(), mode, empty);
+    } else {
+      throw RpcException.invalid("an unnamed file cannot have initial data");
+    }
     submitForHandle(resolved, request.getId(), command, call);
   }
 
@@ -239,7 +245,8 @@ public final class ContentCalls {
             ? OptionalInt.of(RequestMapper.mode(request.getMode()))
             : OptionalInt.empty(),
         request.hasAtimeNanos() ? OptionalLong.of(request.getAtimeNanos()) : OptionalLong.empty(),
-        request.hasMtimeNanos() ? OptionalLong.of(request.getMtimeNanos()) : OptionalLong.empty());
+        request.hasMtimeNanos() ? OptionalLong.of(request.getMtimeNanos()) : OptionalLong.empty(),
+        request.getKeepMtime());
   }
 
   private static CommitFile.WriteMode commitMode(CommitFileRequest request) {

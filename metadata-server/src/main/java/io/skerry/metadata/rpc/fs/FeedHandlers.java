@@ -228,6 +228,7 @@ public final class FeedHandlers implements BindableService {
             .setSize(visible.event().subject().size())
             .setVersion(visible.event().subject().version())
             .setNonEmpty(visible.event().subject().hasChildren())
+            .setReplaced(visible.event().replaced())
             .setTimeNanos(visible.timeNanos())
             .setPrincipal(visible.event().principal());
     visible

@@ -10,6 +10,7 @@ import io.skerry.metadata.command.fs.MakeSymbolicLink;
 import io.skerry.metadata.command.fs.PunchHole;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.Rename;
+import io.skerry.metadata.command.fs.RenameWithWhiteout;
 import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.Truncate;
@@ -276,19 +277,20 @@ public final class NamespaceHandlers implements BindableService {
   private void rename(RenameRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     FileTarget target = files.resolveSecond(request.getTarget(), request.getSource(), resolved);
-    ClientCommand command =
+    Rename rename =
         new Rename(
             mutations.nowNanos(),
             resolved.caller(),
             resolved.target(),
             target,
             renameMode(request));
+    ClientCommand command = request.getWhiteout() ? new RenameWithWhiteout(rename) : rename;
     files.submitForIndex(resolved, request.getId(), command, call);
   }
 
   private static Rename.RenameMode renameMode(RenameRequest request) {
-    if (request.getNoReplace() && request.getExchange()) {
-      throw RpcException.invalid("the exchange and no-replace flags are mutually exclusive");
+    if (request.getExchange() && (request.getNoReplace() || request.getWhiteout())) {
+      throw RpcException.invalid("the exchange flag excludes the no-replace and whiteout flags");
     }
     return request.getExchange()
         ? Rename.RenameMode.EXCHANGE

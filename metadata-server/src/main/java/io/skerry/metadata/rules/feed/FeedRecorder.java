@@ -12,9 +12,11 @@ import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +45,11 @@ public final class FeedRecorder {
     List<Changed> changed = modifiedInodes(overlay, before, entries, newInodes);
     for (Dentry entry : entries.removed()) {
       if (sameChild(entries.added(), entry).isEmpty()) {
-        writerFor(entry.namespace()).removed(overlay, entry, principal);
+        boolean replaced = sameName(entries.added(), entry).isPresent();
+        writerFor(entry.namespace()).removed(overlay, entry, principal, replaced);
       }
     }
-    for (Dentry entry : entries.added()) {
+    for (Dentry entry : whiteoutsLast(entries)) {
       boolean created = newInodes.contains(entry.child()) || wasUnlinked(before, entry);
       recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, principal);
     }
@@ -54,6 +57,17 @@ public final class FeedRecorder {
         change ->
             writerFor(change.inode().namespace())
                 .changed(overlay, change.kind(), change.inode(), principal));
+  }
+
+  /// Orders the added entries so that a move precedes a new entry under its former name.
+  private static List<Dentry> whiteoutsLast(DentryChanges entries) {
+    List<Dentry> ordered = new ArrayList<>(entries.added());
+    ordered.sort(
+        Comparator.comparing(
+            entry ->
+                entry.type() == FileType.CHARACTER_DEVICE
+                    && sameName(entries.removed(), entry).isPresent()));
+    return ordered;
   }
 
   /// Returns whether the inode had no links, as in the trash, or was only a reserved ID. Watchers
@@ -72,7 +86,11 @@ public final class FeedRecorder {
     Optional<Dentry> from = sameChild(entries.removed(), entry);
     Kind kind = kindIfNew;
     if (from.isPresent()) {
-      kind = isNameReused(entries.added(), from.get()) ? Kind.EXCHANGED : Kind.MOVED;
+      boolean swapped =
+          sameName(entries.added(), from.get())
+              .flatMap(successor -> sameChild(entries.removed(), successor))
+              .isPresent();
+      kind = swapped ? Kind.EXCHANGED : Kind.MOVED;
     }
     writerFor(entry.namespace()).added(overlay, kind, entry, from, principal);
   }
@@ -86,13 +104,13 @@ public final class FeedRecorder {
     return Optional.empty();
   }
 
-  private static boolean isNameReused(List<Dentry> added, Dentry removed) {
-    for (Dentry entry : added) {
-      if (entry.parent().equals(removed.parent()) && entry.name().equals(removed.name())) {
-        return true;
+  private static Optional<Dentry> sameName(List<Dentry> entries, Dentry entry) {
+    for (Dentry other : entries) {
+      if (other.parent().equals(entry.parent()) && other.name().equals(entry.name())) {
+        return Optional.of(other);
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /// Returns the newly created inodes. IDs are sequential, so comparing with the counter avoids

@@ -65,9 +65,10 @@ final class FeedWriter {
     }
   }
 
-  void removed(StateReader state, Dentry entry, String principal) {
+  void removed(StateReader state, Dentry entry, String principal, boolean replaced) {
     Subject subject = new Subject(entry.child(), entry.type(), 0, 0, /* hasChildren= */ false);
-    write(new Event(Kind.REMOVED, locationOf(state, entry), Location.NONE, subject, principal));
+    Location location = locationOf(state, entry);
+    write(new Event(Kind.REMOVED, location, Location.NONE, subject, principal, replaced));
   }
 
   void added(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, String principal) {
@@ -75,7 +76,8 @@ final class FeedWriter {
     Location old = from.map(entryBefore -> locationOf(state, entryBefore)).orElse(Location.NONE);
     Location location = locationOf(state, entry);
     if (kind == Kind.MOVED && !location.exists()) {
-      removed(state, from.orElseThrow(), principal); // the target is nested too deeply
+      // The target is nested too deeply.
+      removed(state, from.orElseThrow(), principal, /* replaced= */ false);
     }
     write(new Event(kind, location, old, subjectOf(inode), principal));
   }

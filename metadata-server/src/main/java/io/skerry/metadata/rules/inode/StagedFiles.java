@@ -27,7 +27,8 @@ public final class StagedFiles {
 
   /// Returns whether the writer has closed the file or is known to have failed.
   public static boolean isAbandoned(Overlay state, StagedInode row) {
-    return hasSessionEnded(state, row) || !state.leases().isLeased(row.namespace(), row.inode());
+    return (!row.destination().isUnnamed() && hasSessionEnded(state, row))
+        || !state.leases().isLeased(row.namespace(), row.inode());
   }
 
   private static boolean hasSessionEnded(Overlay state, StagedInode row) {
@@ -38,6 +39,9 @@ public final class StagedFiles {
   ///
   /// @param cutoffNanos abandoned files last written before this time are no longer resumable
   public static boolean isExpired(Overlay state, StagedInode row, long cutoffNanos) {
+    if (row.destination().isUnnamed()) {
+      return isAbandoned(state, row);
+    }
     if (row.tag().isEmpty() && hasSessionEnded(state, row)) {
       return true;
     }

@@ -47,7 +47,7 @@ public final class FileLocks {
   public static void requirePermission(
       StateReader state, Caller caller, FileTarget target, Inode file, LockRequest request)
       throws RejectedException {
-    boolean writes = request.exclusive() && request.owner().kind() == Lock.Kind.RANGE;
+    boolean writes = request.exclusive() && request.owner().kind() != Lock.Kind.FILE;
     if (writes) {
       Permissions.requireLive(file.id());
     }

@@ -31,6 +31,7 @@ import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.ExpireSession;
 import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.PendingReencryption;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.model.session.UsedInodes;
@@ -47,6 +48,7 @@ import io.skerry.metadata.state.WriteConflictException;
 import io.skerry.metadata.state.WriteDelegationId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -132,6 +134,22 @@ final class WriteDelegationTest {
     fixture.assertRejected(ErrorCode.NOT_PERMITTED, create(2, "outside"));
     fixture.assertRejected(ErrorCode.NOT_PERMITTED, new EndWriteDelegation(BOB, held));
     fixture.assertRejected(ErrorCode.LOCK_LOST, new ReserveInodes(BOB, stolen, CLIENT, 1));
+  }
+
+  @Test
+  void acknowledgedTimesAreStoredButLimitedToAWindow() {
+    long now = Duration.ofDays(1).toNanos();
+    var file = fixture.create(ALICE, "d/f", 0, NO_CHUNKS);
+    var times = new AcknowledgedTimes(now - 5, now - 7).near(now);
+    var entry = new CreateEntry(now, ALICE, file, Optional.empty(), Optional.empty());
+    fixture.runOk(new DelegatedCommand(held, held.id() + 1, entry, Optional.of(times)));
+
+    assertEquals(now - 5, fixture.stat("d/f").times().ctimeNanos());
+    assertEquals(new Inode.Times(1, now - 7, now - 7), fixture.stat("d").times());
+    assertEquals(
+        new AcknowledgedTimes(
+            now - Duration.ofHours(1).toNanos(), now + Duration.ofSeconds(30).toNanos()),
+        new AcknowledgedTimes(0, Long.MAX_VALUE).near(now));
   }
 
   @Test

@@ -146,6 +146,11 @@ public final class OpenedFile {
     return uncommitted.lastWrite();
   }
 
+  /// Corrects the time of a write that was buffered elsewhere first.
+  public synchronized void setLastUncommittedWrite(Instant time) {
+    uncommitted.setLastWrite(time);
+  }
+
   /// Applies a status from the metadata service, so that subsequent reads see other clients'
   /// commits.
   public synchronized void updateStatus(FileStatus status) {

@@ -36,7 +36,8 @@ public final class OpenedFiles {
     this.log = log;
   }
 
-  List<OpenedFile> all() {
+  /// Returns the files that are open.
+  public List<OpenedFile> all() {
     return List.copyOf(open.values());
   }
 

@@ -47,6 +47,10 @@ final class UncommittedWrites {
     return isEmpty() ? Optional.empty() : Optional.of(lastWrite);
   }
 
+  void setLastWrite(Instant time) {
+    lastWrite = time;
+  }
+
   /// Buffers a write, taking ownership of the array.
   ///
   /// @param append must match the writes already pending

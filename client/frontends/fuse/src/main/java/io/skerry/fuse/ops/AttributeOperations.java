@@ -77,12 +77,7 @@ final class AttributeOperations {
       latest = Optional.of(truncate(node, path, requested));
     }
     if (requested.uid().isPresent() || requested.gid().isPresent()) {
-      Optional<String> owner = formatId(requested.uid());
-      latest =
-          Optional.of(
-              context
-                  .files()
-                  .setOwner(path, owner, formatId(requested.gid()), LinkPolicy.NO_FOLLOW));
+      latest = Optional.of(setOwner(node, path, requested));
     }
     if (mode.isPresent() && !(appliedByCommit && latest.get().mode() == mode.getAsInt())) {
       latest = Optional.of(context.files().setMode(path, mode.getAsInt()));
@@ -122,6 +117,22 @@ final class AttributeOperations {
     FileStatus status = context.files().access(path, WRITE);
     file.get().updateStatus(status);
     return context.files().truncate(path, size);
+  }
+
+  /// Overlayfs copies a file into an unnamed one, sets its mode and then its owner, and expects the
+  /// setuid and setgid bits to remain. The kernel sends the same request as for `chown`.
+  private FileStatus setOwner(Node node, String path, SetAttributes requested)
+      throws SkerryException, FuseException {
+    boolean copyUp = node.isUnnamed() && requested.uid().isPresent() && requested.gid().isPresent();
+    OptionalInt mode = copyUp ? OptionalInt.of(context.status(node).mode()) : OptionalInt.empty();
+    FileStatus status =
+        context
+            .files()
+            .setOwner(
+                path, formatId(requested.uid()), formatId(requested.gid()), LinkPolicy.NO_FOLLOW);
+    return mode.orElse(status.mode()) == status.mode()
+        ? status
+        : context.files().setMode(path, mode.getAsInt());
   }
 
   private static Optional<String> formatId(OptionalInt id) {

@@ -9,6 +9,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.content.ReadPermission;
+import io.skerry.fuse.linux.ProcessMappings;
 import io.skerry.fuse.prefetch.Prefetcher;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
@@ -17,12 +18,14 @@ import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
+import io.skerry.fuse.tree.NodeTable;
 import io.skerry.fuse.tree.PageCacheState;
 import io.skerry.fuse.writeback.QueuedHandle;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,6 +50,7 @@ final class ContentOperations {
   private final Prefetcher prefetcher;
   private final EstaleRetryPins retryPins;
   private final LockOperations locks = new LockOperations();
+  private final SharedMemoryGuard sharedMemory;
   private final ClosingHandles closing = new ClosingHandles(RELEASE_TIMEOUT);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
 
@@ -57,7 +61,13 @@ final class ContentOperations {
   private final AtomicLong lastHandle = new AtomicLong();
   private volatile boolean directIoMmap;
 
-  ContentOperations(OpenedFiles openFiles, Prefetcher prefetcher, EstaleRetryPins retryPins) {
+  ContentOperations(
+      NodeTable nodes,
+      OpenedFiles openFiles,
+      Prefetcher prefetcher,
+      EstaleRetryPins retryPins,
+      FailureLog failures) {
+    this.sharedMemory = new SharedMemoryGuard(nodes, openFiles, locks, failures);
     this.openFiles = openFiles;
     this.prefetcher = prefetcher;
     this.retryPins = retryPins;
@@ -112,8 +122,6 @@ final class ContentOperations {
     }
   }
 
-  private record LockOwner(LockSpec.Kind kind, long owner) {}
-
   private Handle handle(long handleId) throws FuseException {
     Handle handle = handles.get(handleId);
     if (handle == null) {
@@ -164,7 +172,7 @@ final class ContentOperations {
   QueuedHandle.Handover handover(long handleId, FileSystem userFiles, int flags) {
     return new QueuedHandle.Handover() {
       @Override
-      public void openWriter(Node node, FileEditor editor, MemorySegment remaining)
+      public void openWriter(Node node, FileEditor editor, MemorySegment remaining, Instant written)
           throws SkerryException {
         OpenedFile file = openFiles.registerCreated(userFiles, node, editor);
         boolean reads = (flags & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
@@ -175,6 +183,7 @@ final class ContentOperations {
             var write =
                 new Operation.Write(handleId, end, handle.direct(), false, false, false, remaining);
             file.write(userFiles, write, /* thread= */ 0);
+            file.setLastUncommittedWrite(written);
           }
         } catch (SkerryException e) {
           openFiles.release(file);
@@ -199,10 +208,19 @@ final class ContentOperations {
     };
   }
 
-  private void replyOpened(Handle handle, int thread, Reply reply) {
+  private void replyOpened(Handle handle, int thread, Reply reply)
+      throws SkerryException, FuseException {
     long handleId = reserveHandle();
     handles.put(handleId, handle);
     handle.file().node().addMappableHandles(handle.mappableCount());
+    if (handle.mappableCount() > 0) {
+      try {
+        sharedMemory.onOpened(handle.file(), handle.lockOwners());
+      } catch (SkerryException | FuseException e) {
+        release(handleId, handle);
+        throw e;
+      }
+    }
     // Under contention the kernel may miss a size increase and report end of file too early.
     boolean direct =
         handle.direct() || (directIoMmap && !handle.writes() && handle.file().isContended());
@@ -241,6 +259,24 @@ final class ContentOperations {
       // Another client created the file after the kernel's lookup.
       file.truncate(context.files(), 0);
     }
+    reply.entry(node.id(), context.attributes(node, status));
+    replyOpened(Handle.of(file, context.files(), reads, true, create.flags()), thread, reply);
+  }
+
+  void createUnnamed(
+      RequestContext context, Node parent, Operation.CreateUnnamed create, int thread, Reply reply)
+      throws SkerryException, FuseException {
+    CreateOptions options =
+        CreateOptions.defaults()
+            .unnamed()
+            .withMode(create.mode() & Modes.PERMISSIONS)
+            .withUmask(NameOperations.umask(create.umask()));
+    FileEditor editor = context.files().edit(context.nodes().path(parent, "(unnamed)"), options);
+    FileStatus status = editor.status();
+    Node node = context.nodes().recordUnnamed(status);
+    CopiedPermissions.onCreated(node, status, thread, create.umask());
+    OpenedFile file = openFiles.registerCreated(context.files(), node, editor);
+    boolean reads = (create.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
     reply.entry(node.id(), context.attributes(node, status));
     replyOpened(Handle.of(file, context.files(), reads, true, create.flags()), thread, reply);
   }
@@ -296,6 +332,7 @@ final class ContentOperations {
       throw new FuseException(Errno.EBADF);
     }
     locks.requireNotLost(handle.file());
+    sharedMemory.beforeWrite(handle.file(), handle.lockOwners());
     handle.file().write(handle.opener(), write, thread);
     // The kernel guarantees a following FSYNC only for writes that went through the page cache.
     if (write.sync() && (handle.direct() || write.uncached())) {
@@ -310,6 +347,7 @@ final class ContentOperations {
 
   FileStatus truncate(long handleId, long size) throws SkerryException, FuseException {
     Handle handle = handle(handleId);
+    sharedMemory.beforeWrite(handle.file(), handle.lockOwners());
     return handle.file().truncate(handle.opener(), size);
   }
 
@@ -357,16 +395,24 @@ final class ContentOperations {
   }
 
   void getLock(Operation.GetLock get, Reply reply) throws SkerryException, FuseException {
-    OpenedFile file = handle(get.handle()).file();
+    Handle handle = handle(get.handle());
+    OpenedFile file = handle.file();
+    if (sharedMemory.isAttaching(file, get.lock())) {
+      sharedMemory.claim(file, handle.lockOwners(), handle.writes());
+    }
     closing.await(file.node().id(), get.handle());
     synchronized (file) {
       locks.get(file, get, reply);
     }
   }
 
-  void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseException {
+  void setLock(Operation.SetLock set, int thread, Reply reply)
+      throws SkerryException, FuseException {
     Handle handle = handle(set.handle());
     long node = handle.file().node().id();
+    if (set.lock().type() == Operation.LockType.NONE) {
+      writeBackMappings(handle.file(), thread, reply);
+    }
     boolean releasePending = closing.hasPending(node, set.handle());
     try {
       setLock(handle, set, reply);
@@ -388,6 +434,28 @@ final class ContentOperations {
       }
     }
     locks.set(handle.file(), set, reply);
+    if (!set.wholeFile() && sharedMemory.isAttaching(handle.file(), set.lock())) {
+      try {
+        sharedMemory.claim(handle.file(), handle.lockOwners(), handle.writes());
+        sharedMemory.refreshDatabase(handle.file(), reply);
+      } catch (SkerryException | FuseException e) {
+        locks.release(handle.file(), LockSpec.Kind.RANGE, set.owner());
+        throw e;
+      }
+    }
+  }
+
+  /// Fetches what a thread has stored through a mapping, so that its unlock commits that too. The
+  /// kernel sends dirty pages when they are invalidated.
+  private void writeBackMappings(OpenedFile file, int thread, Reply reply) throws SkerryException {
+    Node node = file.node();
+    if (node.mappableHandles() > 0
+        && locks.mayHold(file)
+        && !sharedMemory.isClaimed(file)
+        && ProcessMappings.mayWrite(thread, node.inode())) {
+      node.pages().markStale();
+      reply.invalidatePagesNow(node.id(), node.pages()::invalidateStale);
+    }
   }
 
   void sync(Operation.Sync sync) throws SkerryException, FuseException {
@@ -403,6 +471,7 @@ final class ContentOperations {
     OpenedFile file = handle.file();
     file.node().addMappableHandles(-handle.mappableCount());
     try {
+      sharedMemory.beforeRelease(file, handle.lockOwners());
       unlock(handle);
     } finally {
       closing.released(handleId);

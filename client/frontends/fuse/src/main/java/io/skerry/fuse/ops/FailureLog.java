@@ -68,14 +68,23 @@ final class FailureLog {
         || (code == ErrorCode.READ_ONLY && !failure.reason().equals(code.text()));
   }
 
+  /// Logs why the mount itself has refused a request with ENOLCK.
+  void logRefusedLock(String reason) {
+    logRateLimited(lastFailed, ErrorCode.LOCKED, "refused, returned ENOLCK: " + printable(reason));
+  }
+
   /// Logs an error that is not returned to any application.
   void logIgnored(String consequence, SkerryException failure) {
     logRateLimited(lastIgnored, failure.errorCode(), consequence + ": " + reason(failure));
   }
 
-  /// Replaces control characters, since file names may contain line breaks.
   private static String reason(SkerryException failure) {
-    return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    return printable(String.valueOf(failure.getMessage()));
+  }
+
+  /// Replaces control characters, since file names may contain line breaks.
+  private static String printable(String text) {
+    return text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
   }
 
   private synchronized void logRateLimited(

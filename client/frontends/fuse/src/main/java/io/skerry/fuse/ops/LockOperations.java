@@ -29,9 +29,41 @@ final class LockOperations {
 
   /// Fails if this mount has lost a lock on the file.
   void requireNotLost(OpenedFile file) throws SkerryException {
-    if (!lockedNodes.isEmpty() && lockedNodes.contains(file.node().id())) {
+    if (mayHold(file)) {
       FileAccess access = access(file, /* toWrite= */ false);
       access.files().locks().checkHeld(access.path());
+    }
+  }
+
+  /// Returns whether this mount may hold a lock on any file.
+  boolean mayHoldAny() {
+    return !lockedNodes.isEmpty();
+  }
+
+  /// Returns whether this mount may hold a lock on the file.
+  boolean mayHold(OpenedFile file) {
+    return mayHoldAny() && lockedNodes.contains(file.node().id());
+  }
+
+  /// Returns whether the owner may hold a lock on the file.
+  boolean mayHold(OpenedFile file, LockOwner owner) throws SkerryException {
+    if (!mayHold(file)) {
+      return false;
+    }
+    FileAccess access = access(file, /* toWrite= */ false);
+    return access.files().locks().mayHold(access.path(), owner.kind(), owner.owner());
+  }
+
+  /// Acquires a lock for the mount itself, and returns false after a timeout.
+  boolean acquire(OpenedFile file, LockSpec spec, Duration timeout)
+      throws SkerryException, FuseException {
+    lockedNodes.add(file.node().id());
+    FileAccess access = access(file, spec.exclusive());
+    try {
+      return access.files().locks().acquire(access.path(), spec, timeout).isPresent();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FuseException(Errno.EINTR);
     }
   }
 

@@ -6,6 +6,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.client.spi.LeasedStatus;
+import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
@@ -21,6 +22,7 @@ import java.util.Optional;
 final class NameOperations {
   static final int RENAME_NOREPLACE = 1;
   private static final int RENAME_EXCHANGE = 2;
+  private static final int RENAME_WHITEOUT = 4;
   private static final int UMASK = 0777;
 
   /// The kernel's limit. Older servers accepted one byte more.
@@ -111,6 +113,10 @@ final class NameOperations {
   void link(Node parent, Operation.Link link, Reply reply) throws SkerryException, FuseException {
     Node existing = context.nodes().node(link.existing());
     String path = context.nodes().path(parent, link.name());
+    Optional<OpenedFile> file = context.openFiles().find(existing);
+    if (file.isPresent() && existing.isUnnamed()) {
+      var _ = file.get().commit(); // a file from O_TMPFILE must appear with its data
+    }
     FileStatus created = context.files().createLink(path, context.pathForUpdate(existing));
     context.replyEntry(parent, link.name(), created, reply);
   }
@@ -135,6 +141,12 @@ final class NameOperations {
     switch (rename.flags()) {
       case 0, RENAME_NOREPLACE -> {
         context.files().rename(source, target, /* replace= */ rename.flags() == 0);
+        context.nodes().recordRename(parent, rename.name(), newParent, rename.newName());
+      }
+      case RENAME_WHITEOUT, RENAME_WHITEOUT | RENAME_NOREPLACE -> {
+        context
+            .files()
+            .renameWithWhiteout(source, target, /* replace= */ rename.flags() == RENAME_WHITEOUT);
         context.nodes().recordRename(parent, rename.name(), newParent, rename.newName());
       }
       case RENAME_EXCHANGE -> {

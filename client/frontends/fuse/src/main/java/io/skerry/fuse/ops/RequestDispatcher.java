@@ -60,7 +60,7 @@ public final class RequestDispatcher implements RequestHandler {
     failures = new FailureLog(log, System::nanoTime);
     directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
     retryPins = new EstaleRetryPins(nodes, openFiles);
-    contents = new ContentOperations(openFiles, prefetcher, retryPins);
+    contents = new ContentOperations(nodes, openFiles, prefetcher, retryPins, failures);
   }
 
   RequestContext contextFor(FileSystem files, long generation) {
@@ -199,6 +199,8 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.RemoveExtendedAttribute remove -> xattrs.remove(node, remove, thread);
       case Operation.Open open -> contents.open(context, node, open, thread, reply);
       case Operation.Create create -> contents.create(context, node, create, thread, reply);
+      case Operation.CreateUnnamed create ->
+          contents.createUnnamed(context, node, create, thread, reply);
       case Operation.OpenDirectory _ -> directories.open(context, node, reply);
       case Operation.ReadDirectory read -> directories.read(context, node, read, thread, reply);
     }
@@ -216,7 +218,7 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.Allocate allocate -> contents.allocate(allocate);
       case Operation.Release release -> contents.release(release);
       case Operation.GetLock get -> contents.getLock(get, reply);
-      case Operation.SetLock set -> contents.setLock(set, reply);
+      case Operation.SetLock set -> contents.setLock(set, thread, reply);
       case Operation.ReleaseDirectory release -> directories.release(release);
     }
   }

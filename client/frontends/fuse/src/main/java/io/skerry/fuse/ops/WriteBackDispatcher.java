@@ -180,7 +180,8 @@ public final class WriteBackDispatcher implements RequestHandler {
       DelegatedTree tree, User user, Node node, Operation.OnNode operation, Reply reply)
       throws SkerryException, FuseException {
     return switch (operation) {
-      case Operation.Create create -> create(tree, user, node, create, reply);
+      case Operation.Create create when !SharedMemoryGuard.isClaimedOnOpen(create.name()) ->
+          create(tree, user, node, create, reply);
       case Operation.Open(int flags)
           when (flags & (OpenFlags.ACCESS_MODE | OpenFlags.EXECUTE)) == OpenFlags.READ_ONLY -> {
         long handle = contents.reserveHandle();
@@ -237,6 +238,7 @@ public final class WriteBackDispatcher implements RequestHandler {
       case Operation.GetAttributes _,
           Operation.ReadLink _,
           Operation.Access _,
+          Operation.CreateUnnamed _,
           Operation.ListExtendedAttributes _ ->
           Footprint.of(Access.READ, node);
       case Operation.GetExtendedAttribute it -> xattrFootprint(Access.READ, node, it.name());

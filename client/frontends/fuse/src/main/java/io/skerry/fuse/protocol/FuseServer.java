@@ -255,7 +255,9 @@ public final class FuseServer {
     reply.onSent();
     boolean directory = header.opcode() == Opcode.OPENDIR.number();
     boolean file =
-        header.opcode() == Opcode.OPEN.number() || header.opcode() == Opcode.CREATE.number();
+        header.opcode() == Opcode.OPEN.number()
+            || header.opcode() == Opcode.CREATE.number()
+            || header.opcode() == Opcode.TMPFILE.number();
     if (error == 0 && (file || directory)) {
       MemorySegment opened = reply.finish(header.unique(), 0);
       long handle = opened.get(Layouts.LONG, opened.byteSize() - OPEN_REPLY_BYTES);
@@ -351,7 +353,9 @@ public final class FuseServer {
       FuseChannel channel,
       RequestInterrupts interrupts) {
     try (Arena arena = Arena.ofConfined()) {
-      Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, interrupts);
+      Reply reply =
+          new Reply(
+              arena.allocate(PAGE_BYTES), staleness, interrupts, kernelCache::invalidatePages);
       long startNanos = System.nanoTime();
       int error = dispatch(header, lock, reply);
       statistics.countRequest(header.opcode(), error, startNanos);

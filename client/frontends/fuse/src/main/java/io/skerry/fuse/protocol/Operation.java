@@ -69,6 +69,9 @@ public sealed interface Operation {
 
   record Create(String name, int flags, int mode, int umask) implements OnNode {}
 
+  /// An open with `O_TMPFILE`. The kernel itself enforces `O_EXCL`, which forbids a later link.
+  record CreateUnnamed(int flags, int mode, int umask) implements OnNode {}
+
   /// @param direct whether the read bypasses the page cache
   record Read(long handle, long offset, int size, boolean direct) implements OnHandle {}
 

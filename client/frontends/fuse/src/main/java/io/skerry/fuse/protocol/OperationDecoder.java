@@ -52,7 +52,7 @@ final class OperationDecoder {
           case SETATTR -> setAttributes(in);
           case READLINK -> new Operation.ReadLink();
           case SYMLINK -> new Operation.MakeSymbolicLink(in.text(), in.text());
-          case MKNOD, MKDIR, CREATE -> create(opcode, in);
+          case MKNOD, MKDIR, CREATE, TMPFILE -> create(opcode, in);
           case UNLINK -> new Operation.Unlink(in.text());
           case RMDIR -> new Operation.RemoveDirectory(in.text());
           case RENAME, RENAME2 -> rename(opcode, in);
@@ -75,16 +75,7 @@ final class OperationDecoder {
           case GETXATTR, SETXATTR, LISTXATTR, REMOVEXATTR -> extendedAttribute(opcode, in);
           case INTERRUPT -> new Operation.Interrupt(in.int64());
           case DESTROY -> new Operation.Destroy();
-          case INIT,
-              BMAP,
-              IOCTL,
-              POLL,
-              NOTIFY_REPLY,
-              SETUPMAPPING,
-              REMOVEMAPPING,
-              SYNCFS,
-              TMPFILE,
-              STATX ->
+          case INIT, BMAP, IOCTL, POLL, NOTIFY_REPLY, SETUPMAPPING, REMOVEMAPPING, SYNCFS, STATX ->
               null;
         };
     return Optional.ofNullable(operation);
@@ -145,12 +136,14 @@ final class OperationDecoder {
   }
 
   private static Operation create(Opcode opcode, RequestBody in) throws FuseException {
-    if (opcode == Opcode.CREATE) {
+    if (opcode == Opcode.CREATE || opcode == Opcode.TMPFILE) {
       int flags = in.int32();
       int mode = in.int32();
       int umask = in.int32();
       in.skip(4);
-      return new Operation.Create(in.text(), flags, mode, umask);
+      return opcode == Opcode.CREATE
+          ? new Operation.Create(in.text(), flags, mode, umask)
+          : new Operation.CreateUnnamed(flags, mode, umask);
     }
     int mode = in.int32();
     if (opcode == Opcode.MKDIR) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /// Encodes a FUSE reply sequentially into a buffer. Each handler thread reuses one instance. Not
 /// thread-safe.
@@ -26,6 +27,7 @@ public final class Reply {
   private final MemorySegment out;
   private final Duration staleness;
   private final RequestInterrupts interrupts;
+  private final BiConsumer<Long, StalePages> invalidator;
   private long end = HEADER_BYTES;
   private Optional<PageInvalidation> pageInvalidation = Optional.empty();
   private long nodeToInvalidate;
@@ -51,11 +53,23 @@ public final class Reply {
   /// @param out a buffer large enough for any reply
   /// @param staleness how long the kernel may cache dentries and attributes without revalidation
   Reply(MemorySegment out, Duration staleness) {
-    this(out, staleness, new RequestInterrupts());
+    this(
+        out,
+        staleness,
+        new RequestInterrupts(),
+        (_, _) -> {
+          throw new IllegalStateException("only a deferred request may wait for the kernel");
+        });
   }
 
   /// @param interrupts delivers interrupts for the request
-  Reply(MemorySegment out, Duration staleness, RequestInterrupts interrupts) {
+  /// @param invalidator implements [#invalidatePagesNow]
+  Reply(
+      MemorySegment out,
+      Duration staleness,
+      RequestInterrupts interrupts,
+      BiConsumer<Long, StalePages> invalidator) {
+    this.invalidator = invalidator;
     this.out = out;
     this.staleness = staleness;
     this.interrupts = interrupts;
@@ -177,6 +191,12 @@ public final class Reply {
   /// Requests a page invalidation before the reply is sent. The reply must fit in one page.
   public void invalidatePagesFirst(long node, StalePages pages) {
     pageInvalidation = Optional.of(new PageInvalidation(node, pages));
+  }
+
+  /// Invalidates pages, and waits until the kernel has written back the dirty ones. Only for lock
+  /// requests, which have their own thread. The caller must not hold a file's monitor.
+  public void invalidatePagesNow(long node, StalePages pages) {
+    invalidator.accept(node, pages);
   }
 
   record PageInvalidation(long node, StalePages pages) {}

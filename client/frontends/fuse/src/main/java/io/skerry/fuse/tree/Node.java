@@ -25,6 +25,8 @@ public final class Node {
   /// Known names of this node, most recently looked up last.
   final SequencedSet<Link> links = new LinkedHashSet<>();
 
+  volatile boolean unnamed;
+
   /// Expiry of the attributes last cached by the kernel, in `System.nanoTime` time.
   private volatile long cachedUntilNanos = System.nanoTime();
 
@@ -54,6 +56,11 @@ public final class Node {
     this.id = id;
     this.inode = inode;
     this.type = type;
+  }
+
+  /// Returns whether this file was created with `O_TMPFILE` and has not been linked.
+  public boolean isUnnamed() {
+    return unnamed;
   }
 
   /// A directory entry. Comparable so that hash maps stay fast under deliberate collisions.

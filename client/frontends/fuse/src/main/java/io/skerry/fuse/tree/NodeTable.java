@@ -76,6 +76,16 @@ public final class NodeTable {
         : Optional.ofNullable(byId.get(node.links.getLast().parent()));
   }
 
+  /// Returns the node's most recent name, or an empty string if it has none.
+  public synchronized String name(Node node) {
+    return node.links.isEmpty() ? "" : node.links.getLast().name();
+  }
+
+  /// Returns the node that was last seen under a name in the same directory as `node`.
+  public synchronized Optional<Node> sibling(Node node, String name) {
+    return parent(node).map(parent -> byLink.get(new Link(parent.id(), name)));
+  }
+
   /// Returns the cluster path of the mounted directory.
   public String rootPath() {
     return rootPath;
@@ -140,15 +150,28 @@ public final class NodeTable {
       node = node != null && rebind(node, inode, type) ? node : null;
     }
     if (node == null || node.type() != type) {
-      node = new Node(++lastId, inode, type);
-      node.handovers = handovers;
-      byId.put(node.id(), node);
-      byInode.put(inode, node);
+      node = add(inode, type);
     }
     node.lookups++;
     if (node.id() != ROOT) {
       put(new Link(parent.id(), name), node);
     }
+    return node;
+  }
+
+  /// Creates the node of a new file without a name, with a lookup count of one.
+  public synchronized Node recordUnnamed(FileStatus status) {
+    Node node = add(status.inode(), status.type());
+    node.unnamed = true;
+    node.lookups++;
+    return node;
+  }
+
+  private Node add(long inode, FileType type) {
+    Node node = new Node(++lastId, inode, type);
+    node.handovers = handovers;
+    byId.put(node.id(), node);
+    byInode.put(inode, node);
     return node;
   }
 
@@ -172,6 +195,7 @@ public final class NodeTable {
       node.links.add(link);
       return;
     }
+    node.unnamed = false;
     node.links.add(link);
     byLink.put(link, node);
     Node parent = byId.get(link.parent());

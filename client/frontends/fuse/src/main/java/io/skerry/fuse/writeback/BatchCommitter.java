@@ -1,7 +1,6 @@
 package io.skerry.fuse.writeback;
 
 import io.skerry.client.CreateOutcome;
-import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.NodeTable;
@@ -83,11 +82,6 @@ final class BatchCommitter implements Runnable {
     List<QueuedHandle> handles;
     synchronized (tree) {
       handles = file == null ? List.of() : List.copyOf(file.handles);
-      if (outcome instanceof CreateOutcome.Created(FileStatus status, _)
-          && change.inode.lastChange == change.sequence
-          && !change.inode.isDirectory()) {
-        change.inode.ctime = status.ctime();
-      }
     }
     if (outcome instanceof CreateOutcome.Failed(SkerryException failure)) {
       recordLoss(change, failure);

@@ -21,9 +21,9 @@ final class CachedInode {
   int gid;
   int links;
   long size;
-  Instant atime = Instant.now();
-  Instant mtime = atime;
-  Instant ctime = atime;
+  Instant atime;
+  Instant mtime;
+  Instant ctime;
 
   /// The creation, until it is sent. Later changes to a file or symbolic link are merged into it.
   @Nullable QueuedChange unsent;
@@ -38,11 +38,14 @@ final class CachedInode {
   /// Each invalidation stores a new value.
   long invalidation;
 
-  CachedInode(long id, FileType type, Dentry dentry) {
+  CachedInode(long id, FileType type, Dentry dentry, Instant now) {
     this.id = id;
     this.type = type;
     this.dentry = dentry;
     this.links = type == FileType.DIRECTORY ? 2 : 1;
+    this.atime = now;
+    this.mtime = now;
+    this.ctime = now;
   }
 
   boolean isDirectory() {
@@ -61,18 +64,18 @@ final class CachedInode {
     invalidation = 0;
   }
 
-  void apply(AttributeUpdate update) {
+  void apply(AttributeUpdate update, Instant now) {
     mode = update.mode().orElse(mode);
     uid = update.uid().orElse(uid);
     gid = update.gid().orElse(gid);
     atime = update.atime().orElse(atime);
     mtime = update.mtime().orElse(mtime);
-    ctime = Instant.now();
+    ctime = now;
   }
 
-  void markModified() {
-    mtime = Instant.now();
-    ctime = mtime;
+  void markModified(Instant now) {
+    mtime = now;
+    ctime = now;
   }
 
   NodeAttributes attributes() {

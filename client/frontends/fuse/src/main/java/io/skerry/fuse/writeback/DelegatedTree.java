@@ -13,6 +13,7 @@ import io.skerry.proto.types.Name;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class DelegatedTree {
 
   private long invalidations;
   private boolean returning;
+  private Instant latestTime = Instant.EPOCH;
 
   DelegatedTree(
       WriteBackCache.User user, WriteDelegation delegation, NodeTable nodes, Duration timeout) {
@@ -81,6 +83,18 @@ public final class DelegatedTree {
     returning = true;
     queue.expedite();
     notifyAll();
+  }
+
+  /// Returns the time of a new change, which is committed with it. It exceeds every change time in
+  /// this tree, even if this machine's clock is behind the cluster's.
+  synchronized Instant now() {
+    latestTime = Collections.max(List.of(Instant.now(), latestTime.plusNanos(1)));
+    return latestTime;
+  }
+
+  private void load(CachedInode inode, FileStatus status) {
+    inode.load(status);
+    latestTime = Collections.max(List.of(latestTime, status.ctime()));
   }
 
   private @Nullable CachedInode cached(Node node) {
@@ -115,8 +129,9 @@ public final class DelegatedTree {
   /// Starts caching a directory that was just created under the delegation.
   synchronized void addRoot(Node parent, String name, FileStatus status) {
     if (!status.hasAcl() && isCacheable(status.type(), status.mode(), status.gid())) {
-      CachedInode root = new CachedInode(status.inode(), status.type(), Dentry.of(parent, name));
-      root.load(status);
+      CachedInode root =
+          new CachedInode(status.inode(), status.type(), Dentry.of(parent, name), status.ctime());
+      load(root, status);
       inodes.put(root.id, root);
       dentries.put(root.dentry, root);
       rootParents.add(parent.inode());
@@ -162,7 +177,7 @@ public final class DelegatedTree {
     FileStatus status = user.files().stat(nodes.path(node));
     synchronized (this) {
       if (inode.invalidation == invalidation && inode.lastChange == lastChange) {
-        inode.load(status);
+        load(inode, status);
       }
       return Optional.ofNullable(cached(node)).map(CachedInode::attributes);
     }
@@ -226,14 +241,7 @@ public final class DelegatedTree {
   /// Returns whether a directory can be opened without listing it, which would wait for the queue.
   public synchronized boolean openDirectory(Node node) {
     CachedInode directory = cached(node);
-    if (directory == null || !permits(directory.mode, READ)) {
-      return false;
-    }
-    if (queue.isEmpty()) {
-      // Switch to the committed times now. An archiver would take a later switch for an edit.
-      invalidate(List.of(directory));
-    }
-    return !queue.isEmpty();
+    return directory != null && permits(directory.mode, READ) && !queue.isEmpty();
   }
 
   /// Postpones the return of an idle delegation while the holder is traversing its entries.
@@ -256,7 +264,7 @@ public final class DelegatedTree {
       if (directory == null || !isAbsent(parent, name) || !queue.canOpenFile()) {
         return Optional.empty();
       }
-      CachedInode inode = new CachedInode(id.getAsLong(), type, Dentry.of(parent, name));
+      CachedInode inode = new CachedInode(id.getAsLong(), type, Dentry.of(parent, name), now());
       int setgid = directory.mode & CachedInode.SETGID;
       inode.mode = inode.isDirectory() ? mode | setgid : mode;
       inode.uid = holder.uid();
@@ -295,7 +303,8 @@ public final class DelegatedTree {
     queue.add(creation);
     directory.links += creation.inode.isDirectory() ? 1 : 0;
     directory.lastChange = creation.sequence;
-    directory.markModified();
+    directory.markModified(creation.inode.ctime);
+    creation.directoryTime = directory.ctime;
   }
 
   /// Changes the mode, owner or times.
@@ -327,7 +336,7 @@ public final class DelegatedTree {
         && permits(inode.mode, READ)) {
       return Optional.empty(); // a read-only handle could no longer be handed over
     }
-    inode.apply(update);
+    inode.apply(update, now());
     if (creation == null) {
       queueUpdate(inode, node, update.atime(), update.mtime());
     } else {
@@ -371,7 +380,8 @@ public final class DelegatedTree {
     }
     dentries.remove(creation.inode.dentry);
     creation.inode.dentry = Dentry.of(newParent, newName);
-    creation.inode.ctime = Instant.now();
+    creation.inode.ctime = now();
+    creation.ctime = creation.inode.ctime;
     link(target, creation);
     nodes.recordRename(parent, name, newParent, newName);
     if (parent != newParent) {
@@ -390,7 +400,7 @@ public final class DelegatedTree {
   /// Updates the time of a directory for a removal that the cluster will not see.
   private void touch(Node node) {
     CachedInode directory = Objects.requireNonNull(inodes.get(node.inode()));
-    directory.markModified();
+    directory.markModified(now());
     queueUpdate(directory, node, Optional.empty(), Optional.of(directory.mtime));
   }
 
@@ -452,13 +462,9 @@ public final class DelegatedTree {
         .toList();
   }
 
-  private void invalidate(List<CachedInode> directories) {
-    directories.forEach(directory -> directory.invalidation = ++invalidations);
-  }
-
   /// Records that a modifying request has ended, successfully or not.
   synchronized void onModified(Footprint footprint) {
-    invalidate(parents(footprint));
+    parents(footprint).forEach(directory -> directory.invalidation = ++invalidations);
   }
 
   /// Records that the cluster has removed a name, which can then be created here again.

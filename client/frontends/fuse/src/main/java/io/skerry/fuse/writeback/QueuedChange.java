@@ -4,6 +4,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.NewEntry;
 import io.skerry.client.spi.WriteDelegation;
 import io.skerry.fuse.tree.Node;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// A creation or attribute update that has been acknowledged but not committed. Guarded by its
@@ -21,6 +22,11 @@ final class QueuedChange {
   final long queuedNanos = System.nanoTime();
   long sequence;
   EntryAttributes attributes;
+  Instant ctime;
+
+  /// For a creation, the time at which the entry was added to its directory.
+  Instant directoryTime;
+
   String linkTarget = "";
   @Nullable NewFile file;
 
@@ -29,6 +35,8 @@ final class QueuedChange {
     this.node = node;
     this.creates = creates;
     this.attributes = inode.toEntryAttributes();
+    this.ctime = inode.ctime;
+    this.directoryTime = inode.ctime;
   }
 
   boolean isOpen() {
@@ -38,6 +46,7 @@ final class QueuedChange {
   /// Updates an unsent creation with the inode's content and attributes.
   void mergeCurrentState() {
     attributes = inode.toEntryAttributes();
+    ctime = inode.ctime;
     if (file != null) {
       file.complete();
     }
@@ -49,7 +58,7 @@ final class QueuedChange {
 
   WriteDelegation.Change toRequest(String path) {
     if (!creates) {
-      return new WriteDelegation.Update(path, attributes);
+      return new WriteDelegation.Update(path, attributes, ctime);
     }
     NewEntry entry;
     if (file != null) {
@@ -59,6 +68,6 @@ final class QueuedChange {
     } else {
       entry = NewEntry.symbolicLink(path, linkTarget, attributes);
     }
-    return new WriteDelegation.Create(inode.id, entry);
+    return new WriteDelegation.Create(inode.id, entry, ctime, directoryTime);
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,9 @@ public final class QueuedHandle {
     /// Registers the creating handle.
     ///
     /// @param remaining data that follows the committed content
-    void openWriter(Node node, FileEditor editor, MemorySegment remaining) throws SkerryException;
+    /// @param written when that data was last written
+    void openWriter(Node node, FileEditor editor, MemorySegment remaining, Instant written)
+        throws SkerryException;
 
     /// Registers a read-only handle.
     void openReader(Node node, String path) throws SkerryException, FuseException;
@@ -73,7 +76,7 @@ public final class QueuedHandle {
       }
       file.append(write.data());
       inode.size = end;
-      inode.markModified();
+      inode.markModified(tree.now());
       tree.queue.addBytes(end - start);
       creation.node.pages().recordWrite(new Range(start, end), thread);
       return true;
@@ -125,7 +128,8 @@ public final class QueuedHandle {
   /// Opens the committed file. Must be called without the tree's monitor.
   void handOver(String path) throws SkerryException, FuseException {
     if (writes) {
-      handover.openWriter(creation.node, tree.delegation.edit(path), file.remainingContent());
+      handover.openWriter(
+          creation.node, tree.delegation.edit(path), file.remainingContent(), inode.mtime);
     } else {
       handover.openReader(creation.node, path);
     }

@@ -156,7 +156,7 @@ final class OperationDecoderTest {
   void unsupportedOpcodeDecodesToEmpty() throws Exception {
     assertEquals(
         Optional.empty(),
-        OperationDecoder.decode(Opcode.TMPFILE, MemorySegment.ofArray(new byte[0])));
+        OperationDecoder.decode(Opcode.STATX, MemorySegment.ofArray(new byte[0])));
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ final class ChangeQueueTest {
   }
 
   private QueuedChange add(int bytes) {
-    var inode = new CachedInode(2, FileType.REGULAR, new Dentry(1, "file"));
+    var inode = new CachedInode(2, FileType.REGULAR, new Dentry(1, "file"), Instant.EPOCH);
     var change = new QueuedChange(inode, node, /* creates= */ true);
     inode.size = bytes;
     inode.unsent = change;

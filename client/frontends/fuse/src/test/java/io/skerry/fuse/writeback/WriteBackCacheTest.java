@@ -16,6 +16,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,7 +54,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
   }
 
   @Override
-  public void openWriter(Node node, FileEditor editor, MemorySegment remaining) {
+  public void openWriter(Node node, FileEditor editor, MemorySegment remaining, Instant written) {
     log.add("open " + StandardCharsets.UTF_8.decode(remaining.asByteBuffer()));
   }
 

@@ -60,6 +60,7 @@ import io.skerry.client.internal.write.ContentEditor;
 import io.skerry.client.internal.write.ContentWriter;
 import io.skerry.client.internal.write.EditorHandle;
 import io.skerry.client.internal.write.FileBatch;
+import io.skerry.client.internal.write.OpenWriters;
 import io.skerry.client.internal.write.RemoteWriteDelegation;
 import io.skerry.client.internal.write.StagedWriter;
 import io.skerry.client.internal.write.WriterStream;
@@ -120,9 +121,12 @@ final class RemoteFileSystem implements FileSystem {
   /// Retries are needed because other clients may remove an ancestor concurrently.
   private static final int MKDIR_ATTEMPTS = 8;
 
+  private static final int SET_ID_BITS = 06000;
+
   private final MetadataCalls calls;
   private final ClusterAdmin admin;
   private final DataContext data;
+  private final OpenWriters writers;
   private final FileAttributes attributes;
   private final FileLocks locks;
   private final Supplier<GatewayCertificates> gateway;
@@ -139,7 +143,8 @@ final class RemoteFileSystem implements FileSystem {
     this.calls = calls;
     this.admin = admin;
     this.data = data;
-    attributes = new AttributeCalls(calls);
+    writers = new OpenWriters(data.leases());
+    attributes = new AttributeCalls(calls, writers::keepMtime);
     locks = new LockCalls(calls);
   }
 
@@ -422,6 +427,13 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
+  public void renameWithWhiteout(String source, String target, boolean replace)
+      throws SkerryException {
+    var request = RenameRequest.newBuilder().setNoReplace(!replace).setWhiteout(true);
+    rename(parseBelowRoot(source), parseBelowRoot(target), request);
+  }
+
+  @Override
   public void exchange(String first, String second) throws SkerryException {
     RemotePath firstPath = parseBelowRoot(first);
     RemotePath secondPath = parseBelowRoot(second);
@@ -531,16 +543,25 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileStatus setMode(String path, int mode) throws SkerryException {
     RemotePath parsed = parseInNamespace(path);
-    return setAttributes(
-        parsed, LinkPolicy.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
+    var request = SetAttributesRequest.newBuilder().setMode(mode);
+    FileStatus status = setAttributes(parsed, LinkPolicy.FOLLOW, request);
+    // Committing earlier writes clears these bits.
+    return (mode & SET_ID_BITS) != 0 && writers.commit(parsed, status)
+        ? setAttributes(parsed, LinkPolicy.FOLLOW, request)
+        : status;
   }
 
   private FileStatus setAttributes(
       RemotePath path, LinkPolicy links, SetAttributesRequest.Builder request)
       throws SkerryException {
     request.setFile(path.reference(links));
-    return calls.mutateToStatus(
-        path, NamespaceServiceGrpc.getSetAttributesMethod(), id -> request.setId(id).build());
+    FileStatus status =
+        calls.mutateToStatus(
+            path, NamespaceServiceGrpc.getSetAttributesMethod(), id -> request.setId(id).build());
+    if (request.hasMtimeNanos() || request.getMtimeNow()) {
+      writers.keepMtime(path, status);
+    }
+    return status;
   }
 
   @Override

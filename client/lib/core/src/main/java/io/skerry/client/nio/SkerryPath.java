@@ -1,9 +1,11 @@
 package io.skerry.client.nio;
 
+import io.skerry.client.LinkPolicy;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.ClosedFileSystemException;
 import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -267,9 +269,26 @@ final class SkerryPath implements Path {
     return with(false, result);
   }
 
+  /// Ends with a slash if this is a directory or a link to one, which takes a request to find out.
   @Override
   public URI toUri() {
-    return SkerryUri.of(fileSystem.cluster(), toAbsolutePath().joinNames());
+    String path = toAbsolutePath().joinNames();
+    boolean slash = !path.endsWith("/") && isDirectory();
+    return SkerryUri.of(fileSystem.cluster(), slash ? path + "/" : path);
+  }
+
+  /// Like the default provider, ignores errors and the thread's interrupt flag.
+  private boolean isDirectory() {
+    boolean interrupted = Thread.interrupted();
+    try {
+      return Attributes.stat(this, LinkPolicy.FOLLOW).isDirectory();
+    } catch (IOException | ClosedFileSystemException e) {
+      return false;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /// Resolves a relative path against "/".

@@ -31,6 +31,9 @@ import java.util.UUID;
 /// Copies or moves one file, symbolic link or empty directory. Within a namespace, a copy is a
 /// clone and a move is a rename; otherwise the data is streamed through this client.
 final class Transfer {
+  /// Starts the name of a copy that will replace its target.
+  static final String TEMPORARY_PREFIX = ".skerry-copy-";
+
   private static final int BUFFER_BYTES = 256 * 1024;
   private static final int SET_ID_BITS = 06000;
 
@@ -190,7 +193,7 @@ final class Transfer {
 
   private String temporaryPath() {
     return targetPath.substring(0, targetPath.lastIndexOf('/') + 1)
-        + ".skerry-copy-"
+        + TEMPORARY_PREFIX
         + UUID.randomUUID();
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -128,36 +129,53 @@ final class WatchReader {
   }
 
   private void dispatch(SkerryWatchKey key, ChangeEvent event) {
-    event
-        .from()
-        .filter(from -> event.kind() == ChangeEvent.Kind.MOVED)
-        .ifPresent(
-            from ->
-                dispatch(
-                    key,
-                    new Entry(from.path(), from.parent(), event.sequence()),
-                    StandardWatchEventKinds.ENTRY_DELETE));
+    Optional<Entry> source =
+        event
+            .from()
+            .filter(from -> event.kind() == ChangeEvent.Kind.MOVED)
+            .map(from -> new Entry(from.path(), from.parent(), event.sequence()));
+    source.ifPresent(from -> dispatch(key, from, StandardWatchEventKinds.ENTRY_DELETE));
     WatchEvent.Kind<?> kind =
         switch (event.kind()) {
-          case CREATED, LINKED, MOVED -> StandardWatchEventKinds.ENTRY_CREATE;
+          case CREATED, LINKED, MOVED, EXCHANGED -> StandardWatchEventKinds.ENTRY_CREATE;
           case REMOVED -> StandardWatchEventKinds.ENTRY_DELETE;
-          case EXCHANGED, CONTENT, ATTRIBUTES -> StandardWatchEventKinds.ENTRY_MODIFY;
+          case CONTENT, ATTRIBUTES -> StandardWatchEventKinds.ENTRY_MODIFY;
         };
-    dispatch(key, new Entry(event.path(), event.subject().parent(), event.sequence()), kind);
+    Entry entry = new Entry(event.path(), event.subject().parent(), event.sequence());
+    if (!event.replaced()) {
+      dispatch(key, entry, kind);
+    }
+    // A local file cannot be created with its data, so some watchers wait for a modification.
+    boolean created =
+        event.kind() == ChangeEvent.Kind.CREATED || source.filter(Entry::isTemporary).isPresent();
+    if (created && event.subject().type() == FileType.REGULAR && event.subject().size() > 0) {
+      dispatch(key, entry, StandardWatchEventKinds.ENTRY_MODIFY);
+    }
   }
 
-  private record Entry(String path, long parent, long sequence) {}
+  private record Entry(String path, long parent, long sequence) {
+    String name() {
+      return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /// Returns whether this provider created the entry while it replaced a file.
+    boolean isTemporary() {
+      return name().startsWith(Transfer.TEMPORARY_PREFIX);
+    }
+  }
 
   private void dispatch(SkerryWatchKey key, Entry entry, WatchEvent.Kind<?> kind) {
     if (entry.path().length() <= watched.length()) {
       return; // the directory itself
     }
+    if (entry.isTemporary()) {
+      return;
+    }
     if (key.isRecursive()) {
       String relativePath = entry.path().substring(watched.length() + 1);
       key.post(kind, SkerryPath.parse(service.fileSystem(), relativePath), entry.sequence());
     } else if (key.inode() == entry.parent()) {
-      String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
-      key.post(kind, SkerryPath.parse(service.fileSystem(), name), entry.sequence());
+      key.post(kind, SkerryPath.parse(service.fileSystem(), entry.name()), entry.sequence());
     }
   }
 

@@ -6,6 +6,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
@@ -32,15 +33,21 @@ public interface WriteDelegation extends AutoCloseable {
   record Holder(int uid, int gid, Set<Integer> groups, boolean superuser) {}
 
   /// A change for [#commit].
-  sealed interface Change {}
+  sealed interface Change {
+    /// Returns the entry's new change time, so that it equals what the holder has reported. The
+    /// server limits it to between an hour before and 30 seconds after its own time.
+    Instant ctime();
+  }
 
   /// Creates a file, directory or symbolic link in a directory that the delegation covers.
   ///
   /// @param inode an unused result of [#reserveInode]
-  record Create(long inode, NewEntry entry) implements Change {}
+  /// @param directoryTime the directory's new modification and change time, limited like `ctime`
+  record Create(long inode, NewEntry entry, Instant ctime, Instant directoryTime)
+      implements Change {}
 
   /// Sets the attributes of an entry that the delegation covers.
-  record Update(String path, EntryAttributes attributes) implements Change {}
+  record Update(String path, EntryAttributes attributes, Instant ctime) implements Change {}
 
   /// Returns the holder as of the acquisition.
   Holder holder();

@@ -19,6 +19,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.ProviderMismatchException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +53,10 @@ final class SkerryPathTest {
   void open() throws Exception {
     ClientConfig config =
         ClientConfig.of(
-            TestAuthority.CLUSTER,
-            List.of("127.0.0.1:1"),
-            new TestAuthority().identity(Role.USER, "alice"));
+                TestAuthority.CLUSTER,
+                List.of("127.0.0.1:1"),
+                new TestAuthority().identity(Role.USER, "alice"))
+            .withCallTimeout(Duration.ofMillis(1));
     fileSystem = FileSystems.newFileSystem(CLUSTER_URI, Map.of("client", config));
   }
 

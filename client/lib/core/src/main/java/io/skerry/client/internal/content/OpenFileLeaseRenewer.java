@@ -165,6 +165,11 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     return last;
   }
 
+  /// Returns this client's open instances of a file.
+  public synchronized List<OpenFile> instances(String namespace, long inode) {
+    return List.copyOf(open.getOrDefault(new File(namespace, inode), Set.of()));
+  }
+
   /// A handle begins with its access mode, followed by the big-endian version of its secret.
   private static boolean isSameMode(ByteString first, ByteString second) {
     return first.startsWith(second.substring(0, 1));

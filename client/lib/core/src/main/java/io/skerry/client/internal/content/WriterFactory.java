@@ -58,6 +58,7 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
                     path.reference(options.mayExist() ? options.links() : LinkPolicy.NO_FOLLOW))
                 .setMode(options.mode())
                 .setUmask(options.umask())
+                .setUnnamed(options.ifExists() == CreateOptions.IfExists.IGNORE)
                 .setChunks(chunks)
                 .build(),
         /* created= */ true);

@@ -84,7 +84,12 @@ public final class LockCalls implements FileLocks {
 
   private static LockInfo toProto(LockSpec spec) {
     return LockInfo.newBuilder()
-        .setKind(spec.kind() == LockSpec.Kind.FILE ? LockKind.LOCK_FILE : LockKind.LOCK_RANGE)
+        .setKind(
+            switch (spec.kind()) {
+              case RANGE -> LockKind.LOCK_RANGE;
+              case FILE -> LockKind.LOCK_FILE;
+              case SHARED_MEMORY -> LockKind.LOCK_SHARED_MEMORY;
+            })
         .setOwner(spec.owner().orElse(0))
         .setStart(spec.start())
         .setEnd(spec.end())

@@ -6,6 +6,7 @@ import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
+import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.cache.CacheableQuery;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /// Implements [FileAttributes] with metadata requests.
 public final class AttributeCalls implements FileAttributes {
@@ -32,8 +34,11 @@ public final class AttributeCalls implements FileAttributes {
   private static final String PROTO_TAG_PREFIX = "ACL_";
 
   private final MetadataCalls calls;
+  private final BiConsumer<RemotePath, FileStatus> onMtimeSet;
 
-  public AttributeCalls(MetadataCalls calls) {
+  /// @param onMtimeSet receives each file whose modification time [#setAll] has set
+  public AttributeCalls(MetadataCalls calls, BiConsumer<RemotePath, FileStatus> onMtimeSet) {
+    this.onMtimeSet = onMtimeSet;
     this.calls = calls;
   }
 
@@ -156,6 +161,9 @@ public final class AttributeCalls implements FileAttributes {
             outcome -> {
               if (outcome instanceof CreateOutcome.Failed failed) {
                 failures.set(index, Optional.of(failed.failure()));
+              } else if (outcome instanceof CreateOutcome.Created done
+                  && change.getValue().mtime().isPresent()) {
+                onMtimeSet.accept(path, done.status());
               }
             });
       } catch (SkerryException e) {

@@ -281,6 +281,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     return new ChangeEvent(
         event.getSequence(),
         kind(event),
+        event.getReplaced(),
         resolve(watched, event.getPath()),
         event.getFromParent() == 0
             ? Optional.empty()

@@ -69,6 +69,9 @@ final class CommitTracker {
 
   private boolean commitAttempted;
 
+  /// Whether the modification time was set by path after the last write.
+  private volatile boolean keepMtime;
+
   /// Maximum file size for inline storage.
   private int inlineBytes;
 
@@ -169,6 +172,15 @@ final class CommitTracker {
   void begin(List<NewChunk> chunks, CommitAttributes attributes, boolean closes) {
     commitAttempted = true;
     batches.add(new Batch(new ArrayList<>(chunks), attributes, closes));
+  }
+
+  /// Sets whether commits leave the modification time unchanged. Thread-safe.
+  void setKeepMtime(boolean keep) {
+    keepMtime = keep;
+  }
+
+  boolean keepsMtime() {
+    return keepMtime;
   }
 
   boolean isUnfinished() {
@@ -335,6 +347,7 @@ final class CommitTracker {
             .setReplace(replace)
             .setIfVersion(expectedVersion)
             .setRequireLinked(options.failIfRemoved())
+            .setKeepMtime(keepMtime)
             .setReleaseLease(closes);
     attributes.mode().ifPresent(request::setMode);
     Timestamps.toNanos(path.toString(), attributes.atime()).ifPresent(request::setAtimeNanos);

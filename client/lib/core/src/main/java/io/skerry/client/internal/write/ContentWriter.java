@@ -88,6 +88,7 @@ public final class ContentWriter {
     this.lease = commits.lease();
     this.chunks =
         new ChunkPipeline(context.budget(), () -> commits.isInline(position, written.end()));
+    lease.setWriter(this);
   }
 
   /// Creates or opens the file, or prepares to create it with the first commit.
@@ -175,6 +176,7 @@ public final class ContentWriter {
       throw e;
     }
     refusedWrite = Optional.empty();
+    commits.setKeepMtime(false);
     runOrFail(() -> accept(fileOffset + length, ByteBuffer.wrap(bytes, offset, length)));
   }
 
@@ -287,6 +289,20 @@ public final class ContentWriter {
     lock = Optional.empty();
   }
 
+  /// See [OpenWriters#keepMtime]. Never blocks.
+  void keepMtime() {
+    commits.setKeepMtime(true);
+  }
+
+  /// Commits, and returns true, if the writer is usable and has uncommitted changes.
+  synchronized boolean syncIfWritten() throws SkerryException {
+    boolean pending = !closed && failure == null && (backlog.isPresent() || !written.isEmpty());
+    if (pending) {
+      sync();
+    }
+    return pending;
+  }
+
   private void commit(List<NewChunk> stored, CommitAttributes attributes)
       throws SkerryException, InterruptedException {
     if (lock.filter(HeldLocks.FencingToken::isLost).isPresent()) {
@@ -370,7 +386,7 @@ public final class ContentWriter {
     }
     resume();
     List<NewChunk> stored = chunks.takeAll();
-    Optional<Instant> mtime = options.mtime();
+    Optional<Instant> mtime = options.mtime().filter(any -> !commits.keepsMtime());
     if (!stored.isEmpty() || commits.needsCommit()) {
       commit(stored, CommitAttributes.ofTimes(Optional.empty(), mtime));
     } else if (mtime.isPresent()) {

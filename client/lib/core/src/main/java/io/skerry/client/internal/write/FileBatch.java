@@ -2,6 +2,7 @@ package io.skerry.client.internal.write;
 
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.NewEntry;
+import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
@@ -124,13 +125,19 @@ public final class FileBatch {
   private static Item item(int index, WriteDelegation.Change change) throws SkerryException {
     if (change instanceof WriteDelegation.Create create) {
       Item item = item(index, create.entry());
-      item.message().setInode(create.inode());
+      String path = create.entry().path();
+      item.message()
+          .setInode(create.inode())
+          .setCtimeNanos(Timestamps.toNanos(path, create.ctime()))
+          .setDirectoryTimeNanos(Timestamps.toNanos(path, create.directoryTime()));
       return item;
     }
     var update = (WriteDelegation.Update) change;
     RemotePath path = RemotePath.parseBelowRoot(update.path());
-    return new Item(
-        index, path, BatchSender.entry(path, update.attributes()), ByteBuffer.allocate(0));
+    BatchEntry.Builder message =
+        BatchSender.entry(path, update.attributes())
+            .setCtimeNanos(Timestamps.toNanos(update.path(), update.ctime()));
+    return new Item(index, path, message, ByteBuffer.allocate(0));
   }
 
   private static Item item(int index, NewEntry entry) throws SkerryException {

@@ -11,6 +11,7 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
 import io.skerry.proto.rpc.FileLeaseInfo;
 import io.skerry.proto.rpc.WriteHandleReply;
+import java.util.Optional;
 
 /// A writer's open-file lease, which keeps the file alive even if it is unlinked.
 final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
@@ -19,6 +20,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
   private final WriteHandle handle;
   private volatile ByteString leaseHandle;
   private volatile long inode;
+  private volatile Optional<ContentWriter> writer = Optional.empty();
   private boolean released;
 
   /// The session that counted this writer; 0 if none.
@@ -50,6 +52,15 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
   @Override
   public RemotePath path() {
     return path;
+  }
+
+  void setWriter(ContentWriter owner) {
+    writer = Optional.of(owner);
+  }
+
+  /// Returns the writer that holds this lease; empty while it is being opened.
+  Optional<ContentWriter> writer() {
+    return writer;
   }
 
   /// Returns a path that survives renames and unlinks while the file is open.
