@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 
 /// An open `/dev/fuse` descriptor: a channel to the kernel for one mount.
 public final class FuseDevice implements FuseChannel {
   static final String PATH = "/dev/fuse";
 
   private static final long FUSE_DEV_IOC_CLONE = 0x8004e500L;
+  private static final MethodHandle GETPAGESIZE =
+      Libc.function("getpagesize", ValueLayout.JAVA_INT);
 
   private final Descriptor descriptor;
   private final MemorySegment state = Libc.allocateCallState(Arena.ofAuto());
@@ -49,6 +52,15 @@ public final class FuseDevice implements FuseChannel {
       }
     }
     return true;
+  }
+
+  @Override
+  public int pageBytes() {
+    try (Arena arena = Arena.ofConfined()) {
+      return (int) GETPAGESIZE.invokeExact(Libc.allocateCallState(arena));
+    } catch (Throwable e) {
+      throw Libc.unexpected(e);
+    }
   }
 
   @Override

@@ -16,6 +16,11 @@ public interface FuseChannel extends AutoCloseable {
   ///   notification's target
   boolean write(MemorySegment response) throws IOException;
 
+  /// Returns the kernel's page size, which on ARM may also be 16 or 64 KiB.
+  default int pageBytes() {
+    return 4096;
+  }
+
   /// Opens an additional channel to the same mount.
   FuseChannel openClone() throws IOException;
 

@@ -212,7 +212,10 @@ public final class FuseServer {
                 .formatted(offer.get().major(), offer.get().minor(), Negotiation.MIN_MINOR));
       }
       handler.init(offer.get().supportsDirectIoMmap());
-      offer.get().writeReply(reply, !staleness.isZero(), handler.leasesListings());
+      offer
+          .get()
+          .writeReply(
+              reply, primaryChannel.pageBytes(), !staleness.isZero(), handler.leasesListings());
       primaryChannel.write(reply.finish(header.unique(), 0));
       return true;
     } catch (FuseException e) {

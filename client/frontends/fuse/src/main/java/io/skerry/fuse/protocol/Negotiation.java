@@ -47,7 +47,6 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
 
   private static final int MAX_BACKGROUND = 64;
   private static final int CONGESTION_THRESHOLD = 48;
-  private static final int PAGE_BYTES = 4096;
 
   /// Maximum payload of a read or write, excluding headers.
   static final int MAX_DATA_BYTES = 1 << 20;
@@ -80,7 +79,8 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   ///
   /// @param allowsStaleness whether the kernel may always cache listed entries
   /// @param leasesListings whether the handler may lease selected listings to the kernel
-  void writeReply(Reply reply, boolean allowsStaleness, boolean leasesListings) {
+  /// @param pageBytes the unit in which the kernel limits the size of a read
+  void writeReply(Reply reply, int pageBytes, boolean allowsStaleness, boolean leasesListings) {
     long requested =
         ASYNC_READ
             | POSIX_LOCKS
@@ -103,7 +103,7 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
     reply.int32(readAheadBytes).int32((int) (flags & requested));
     reply.int16(MAX_BACKGROUND).int16(CONGESTION_THRESHOLD);
     // max_write, time_gran (1 ns), max_pages, map_alignment.
-    reply.int32(MAX_DATA_BYTES).int32(1).int16(MAX_DATA_BYTES / PAGE_BYTES).int16(0);
+    reply.int32(MAX_DATA_BYTES).int32(1).int16(MAX_DATA_BYTES / pageBytes).int16(0);
     reply.int32((int) ((flags & requested) >>> Integer.SIZE)).zeros(28);
   }
 

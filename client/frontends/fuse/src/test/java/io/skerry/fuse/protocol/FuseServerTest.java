@@ -33,6 +33,12 @@ final class FuseServerTest {
   private static final class FakeKernel implements FuseChannel {
     private final BlockingQueue<MemorySegment> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<MemorySegment> responses = new LinkedBlockingQueue<>();
+    private int pageBytes = 4096;
+
+    @Override
+    public int pageBytes() {
+      return pageBytes;
+    }
 
     @Override
     public long read(MemorySegment request) throws IOException {
@@ -242,6 +248,17 @@ final class FuseServerTest {
     kernel.requests.add(init(7, 19).request(Opcode.INIT.number(), 1, 0));
     IOException failure = assertThrows(IOException.class, () -> server.start(1));
     assertTrue(failure.toString().contains("7.31 or later is required"), failure.toString());
+  }
+
+  @Test
+  void largePagesDoNotAllowReadsBeyondTheReplyBuffer() throws Exception {
+    kernel.pageBytes = 65_536;
+    kernel.requests.add(init(7, 31).request(Opcode.INIT.number(), 1, 0));
+    server.start(1);
+    int maxPages = kernel.responses.take().get(ValueLayout.JAVA_SHORT_UNALIGNED, 44);
+    assertEquals(Negotiation.MAX_DATA_BYTES, maxPages * kernel.pageBytes);
+    kernel.unmount(1);
+    assertTrue(server.awaitTermination(TIMEOUT));
   }
 
   @Test
