@@ -3,6 +3,8 @@ package io.skerry.cli;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.WindowsProcess;
+import io.skerry.proto.files.OperatingSystem;
 import java.nio.charset.StandardCharsets;
 
 /// Entry point of the `skerry` command.
@@ -16,10 +18,24 @@ public final class Main {
     System.setProperty("io.netty.machineId", "02:00:00:00:00:00");
     CommandContext context = CommandContext.ofProcess();
     haltOnHeapExhaustion(context.terminal());
-    int exitCode = new CommandLineRunner(context).run(arguments);
+    CommandLineRunner runner = new CommandLineRunner(context);
+    int exitCode =
+        OperatingSystem.current() == OperatingSystem.WINDOWS
+            ? runOnWindows(runner, context.terminal(), arguments)
+            : runner.run(arguments);
     context.terminal().flush();
     // Output is flushed, so skip the libraries' shutdown hooks, which take about 100 ms.
     Runtime.getRuntime().halt(exitCode);
+  }
+
+  private static int runOnWindows(CommandLineRunner runner, Terminal terminal, String[] arguments) {
+    Runnable restoreConsole = WindowsProcess.useUtf8();
+    try {
+      return runner.run(WindowsProcess.arguments(Main.class, arguments));
+    } finally {
+      terminal.flush();
+      restoreConsole.run();
+    }
   }
 
   /// Ends the process if a thread dies for lack of heap, because others may wait for it forever.

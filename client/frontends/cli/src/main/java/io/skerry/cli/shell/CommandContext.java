@@ -3,6 +3,7 @@ package io.skerry.cli.shell;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.provision.launch.ServerJvm;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -86,7 +87,11 @@ public record CommandContext(
       throw CommandException.of("'': No such file or directory");
     }
     RawArguments.requireUtf8(path);
-    return directory.resolve(processEnvironment().expandHome(path));
+    try {
+      return directory.resolve(processEnvironment().expandHome(path));
+    } catch (InvalidPathException e) {
+      throw CommandException.of(path + ": invalid local path: " + e.getReason());
+    }
   }
 
   /// Returns whether a local path ends with a slash, or on Windows a backslash.

@@ -2,8 +2,10 @@ package io.skerry.cli.shell;
 
 import io.skerry.client.spi.ControlCharacters;
 import io.skerry.json.Json;
+import io.skerry.proto.files.OperatingSystem;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -57,6 +59,9 @@ public final class Terminal {
     Set<Stream> ttys = EnumSet.noneOf(Stream.class);
     for (int i = 0; i < descriptors.length(); i++) {
       ttys.add(Stream.values()[descriptors.charAt(i) - '0']);
+    }
+    if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+      Arrays.stream(Stream.values()).filter(WindowsProcess::isConsole).forEach(ttys::add);
     }
     return new Terminal(
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
@@ -170,8 +175,14 @@ public final class Terminal {
     return password;
   }
 
-  /// `System.console()` is unavailable when standard output is redirected, as in `$(...)`.
+  /// Prefers stty, because `System.console()` is unavailable when standard output is redirected, as
+  /// in `$(...)`.
   private String readHidden(String prompt) throws IOException {
+    Console console = System.console();
+    if (OperatingSystem.current() == OperatingSystem.WINDOWS && console != null) {
+      return new String(
+          Objects.requireNonNullElse(console.readPassword("%s: ", prompt), new char[0]));
+    }
     Thread restore = new Thread(() -> stty("echo"));
     Runtime.getRuntime().addShutdownHook(restore);
     try {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
@@ -50,8 +51,12 @@ sealed interface Side {
     private static final int MAX_LINKS = 40;
 
     @Override
-    public void expand(String argument, Predicate<String> consumer) {
-      boolean _ = consumer.test(argument);
+    public void expand(String argument, Predicate<String> consumer) throws IOException {
+      List<String> paths =
+          OperatingSystem.current() == OperatingSystem.WINDOWS
+              ? Wildcards.expand(context, argument)
+              : List.of(argument);
+      boolean _ = paths.stream().allMatch(consumer);
     }
 
     @Override

@@ -191,6 +191,28 @@ final class StartupCacheTest {
         """);
   }
 
+  @Test
+  void macOsNeedsNeitherCachesNorGnuTools() throws Exception {
+    check(
+        """
+        mkdir bsd 'a b'
+        ln -s "$(command -v cat)" bsd
+        cat >bsd/readlink <<EOF
+        #!/bin/sh
+        [ \\$# = 1 ] && exec $(command -v readlink) "\\$1"
+        EOF
+        printf '#!/bin/sh\\necho "$LC_ALL $*"' >jdk/bin/java
+        chmod +x bsd/readlink
+        ln -s ../dist/bin/skerry 'a b/first'
+        ln -s "$PWD/a b/first" second
+        for command in ls warm 'server standalone'; do
+          PATH=$PWD/bsd OSTYPE=darwin24 SKERRY_WARM=1 ./second $command >output 2>&1
+          [ "$(grep -c . output)" = 1 ]
+          grep "^en_US.UTF-8 .* -cp $PWD/dist/lib/cli/a.jar io.skerry.cli.Main $command$" output
+        done
+        """);
+  }
+
   /// Runs a script in which every command must succeed.
   private void check(String script) throws IOException, InterruptedException {
     Path dir = root.toRealPath();
