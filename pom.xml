@@ -48,6 +48,9 @@
     <format.java>java</format.java>
     <shade.skip>false</shade.skip>
 
+    <!-- Selects native libraries for the build machine; see the profile aarch64. -->
+    <native.classifier>linux-x86_64</native.classifier>
+
     <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
     <class-path.phase>none</class-path.phase>
     <!-- Only the modules in deploy/maven are published. -->
@@ -565,6 +568,12 @@
         <artifactId>AmazonCorrettoCryptoProvider</artifactId>
         <version>${version.accp}</version>
         <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.cryptools</groupId>
+        <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+        <version>${version.accp}</version>
+        <classifier>linux-aarch_64</classifier>
       </dependency>
       <dependency>
         <!-- Matches the version used by jackson-dataformat-yaml. -->
@@ -1202,6 +1211,18 @@
       </activation>
       <properties>
         <format.java>${java.home}/bin/java</format.java>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>aarch64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <native.classifier>linux-aarch_64</native.classifier>
       </properties>
     </profile>
 

@@ -19,7 +19,11 @@
 
   <properties>
     <layers.allowed>${layer.servers},${layer.services},${layer.frontends},io.skerry:skerry-standalone</layers.allowed>
-    <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-linux-x86_64.jar</accp.jar>
+    <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-${native.classifier}.jar</accp.jar>
+    <native.jna>com/sun/jna/linux-x86-64/*.so</native.jna>
+    <native.rocksdb>librocksdbjni-linux64.so</native.rocksdb>
+    <native.sqlite>org/sqlite/native/Linux/x86_64/*.so</native.sqlite>
+    <native.zstd>linux/amd64/*.so</native.zstd>
     <cli.lib>${maven.multiModuleProjectDirectory}/client/frontends/cli/target/lib</cli.lib>
     <metadata.lib>${maven.multiModuleProjectDirectory}/metadata-server/target/lib</metadata.lib>
   </properties>
@@ -70,6 +74,9 @@
                 <fileset>
                   <directory>${project.build.directory}/skerry</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/ciphers</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -105,28 +112,13 @@
                     </jar>
                   </sequential>
                 </macrodef>
+                <delete dir="${project.build.directory}/native" />
+                <!-- Ship native libraries unpacked, so that processes do not extract them at every start. -->
                 <unzip dest="${project.build.directory}/native">
-                  <fileset dir="${metadata.lib}">
-                    <include name="netty-tcnative-boringssl-static-*-linux-x86_64.jar" />
-                    <include name="netty-transport-native-epoll-*-linux-x86_64.jar" />
-                  </fileset>
-                  <patternset includes="META-INF/native/*.so" />
-                  <mapper type="flatten" />
-                </unzip>
-                <unzip dest="${project.build.directory}/native">
-                  <fileset dir="${cli.lib}" includes="zstd-jni-*.jar" />
-                  <fileset dir="${cli.lib}" includes="${accp.jar}" />
-                  <patternset includes="linux/amd64/*.so,com/amazon/**/*.so" />
-                  <mapper type="flatten" />
-                </unzip>
-                <unzip dest="${project.build.directory}/native">
-                  <fileset dir="${cli.lib}" includes="jna-*.jar" />
-                  <patternset includes="com/sun/jna/linux-x86-64/*.so" />
-                  <mapper type="flatten" />
-                </unzip>
-                <unzip dest="${project.build.directory}/native">
-                  <fileset dir="${cli.lib}" includes="sqlite-jdbc-*.jar" />
-                  <patternset includes="org/sqlite/native/Linux/x86_64/*.so" />
+                  <fileset dir="${metadata.lib}" includes="netty-*-${native.classifier}.jar,rocksdbjni-*.jar" />
+                  <fileset dir="${cli.lib}" includes="${accp.jar},jna-*.jar,sqlite-jdbc-*.jar,zstd-jni-*.jar" />
+                  <patternset includes="META-INF/native/*.so,com/amazon/**/*.so" />
+                  <patternset includes="${native.rocksdb},${native.jna},${native.sqlite},${native.zstd}" />
                   <mapper type="flatten" />
                 </unzip>
                 <mkdir dir="${project.build.directory}/unsigned" />
@@ -165,9 +157,54 @@
 
   <profiles>
     <profile>
+      <id>aarch64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <native.jna>com/sun/jna/linux-aarch64/*.so</native.jna>
+        <native.rocksdb>librocksdbjni-linux-aarch64.so</native.rocksdb>
+        <native.sqlite>org/sqlite/native/Linux/aarch64/*.so</native.sqlite>
+        <native.zstd>linux/aarch64/*.so</native.zstd>
+      </properties>
+    </profile>
+    <profile>
       <id>release</id>
+      <!-- The only library of which the distribution lacks the other architecture's build. -->
+      <dependencies>
+        <dependency>
+          <groupId>software.amazon.cryptools</groupId>
+          <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+          <classifier>linux-x86_64</classifier>
+          <scope>runtime</scope>
+        </dependency>
+        <dependency>
+          <groupId>software.amazon.cryptools</groupId>
+          <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+          <classifier>linux-aarch_64</classifier>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>ciphers</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeArtifactIds>AmazonCorrettoCryptoProvider</includeArtifactIds>
+                  <outputDirectory>${project.build.directory}/ciphers</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -31,7 +31,7 @@
     <dependency>
       <groupId>software.amazon.cryptools</groupId>
       <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <classifier>linux-x86_64</classifier>
+      <classifier>${native.classifier}</classifier>
       <scope>runtime</scope>
     </dependency>
     <dependency>

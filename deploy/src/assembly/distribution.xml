@@ -7,22 +7,6 @@
     <format>dir</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
-  <dependencySets>
-    <!-- Ship native libraries unpacked, so that processes do not extract them at every start. -->
-    <dependencySet>
-      <outputDirectory>lib/native</outputDirectory>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>org.rocksdb:rocksdbjni</include>
-      </includes>
-      <unpack>true</unpack>
-      <unpackOptions>
-        <includes>
-          <include>librocksdbjni-linux64.so</include>
-        </includes>
-      </unpackOptions>
-    </dependencySet>
-  </dependencySets>
   <fileSets>
     <fileSet>
       <directory>${project.build.directory}/native</directory>

@@ -1,6 +1,8 @@
 """Trims the libraries of a distribution, and describes them in an SBOM and in third-party notices.
 
-Usage: components.py MAVEN_BOM TREE
+Usage: components.py MAVEN_BOM TREE PLATFORM
+
+PLATFORM is linux-x86_64, linux-aarch64 or portable. TREE has the jars of all of them, and no lib/native.
 
 Maven's BOM describes the artifacts that were resolved. The SBOM describes the files that are shipped: it has their
 locations and digests, and adds the unpacked native libraries and the Java runtime.
@@ -16,15 +18,40 @@ import sys
 import uuid
 import zipfile
 from pathlib import Path
+from typing import NamedTuple
 from urllib.parse import parse_qs, quote, urlsplit
 
-# RocksDB, SQLite and Zstandard include 95 MB of libraries for other platforms, and PDF.js 7 MB of builds and source maps
-# that the console does not serve. Other jars keep their files, and their original digests.
+# RocksDB, SQLite and Zstandard include 95 MB of libraries for other platforms, and PDF.js 7 MB of builds and source
+# maps that the console does not serve. Signatures slow down each start. Other jars keep their files and digests.
+LARGE_LIBRARY = re.compile(r"librocksdbjni-|org/sqlite/native/|.*/libzstd-jni-")
 UNUSED_FILE = re.compile(
-    r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)|(?!linux/amd64/).*/libzstd-jni-"
+    r"META-INF/[^/]*\.(SF|DSA|RSA)$"
     r"|.*/pdfjs-dist/[^/]+/(?!legacy/build/pdf(\.worker)?\.min\.mjs$)(build|legacy|web|types|image_decoders)/"
 )
 LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
+# Jars whose libraries are shipped unpacked on Linux, so that processes do not extract them at every start.
+UNPACKED_JAR = re.compile(r"AmazonCorretto|jna-|netty-|rocksdbjni-|sqlite-jdbc-|zstd-jni-")
+
+
+class Platform(NamedTuple):
+    classifier: str  # of the jars that exist for each platform
+    libraries: str  # matches the paths of its native libraries in jars
+
+    def uses_jar(self, name):
+        return "-linux-" not in name or name.endswith(f"-{self.classifier}.jar")
+
+    def uses_file(self, name):
+        return not UNUSED_FILE.match(name) and (not LARGE_LIBRARY.match(name) or self.is_library(name))
+
+    def is_library(self, name):
+        return re.search(f"({self.libraries}).*(so|dylib|dll)$", name, re.I)
+
+
+PLATFORMS = {
+    "linux-x86_64": Platform("linux-x86_64", r"linux[-/](x86.64|amd64)/|linux64\.|x86_64\.|libamazon"),
+    "linux-aarch64": Platform("linux-aarch_64", r"linux[-/]aarch64[/.]|aarch_64\.|libamazon"),
+    "portable": Platform("none", r"(darwin|mac|win|windows|linux)/(x86_64|amd64|aarch64)/"),
+}
 
 
 def sha256(data):
@@ -58,23 +85,35 @@ def link_duplicates(tree):
     return jars
 
 
-def repack(jar):
+def select_jars(tree, platform):
+    """Removes the jars of other platforms, and on Linux unpacks the native libraries of the rest."""
+    for path in tree.glob("lib/*/*.jar"):
+        if not platform.uses_jar(path.name):
+            path.unlink()
+        elif UNPACKED_JAR.match(path.name) and platform is not PLATFORMS["portable"]:
+            jar = zipfile.ZipFile(path)
+            (tree / "lib/native").mkdir(exist_ok=True)
+            for name in filter(platform.is_library, jar.namelist()):
+                (tree / "lib/native" / os.path.basename(name)).write_bytes(jar.read(name))
+
+
+def repack(jar, platform):
     """Returns a jar without unused files and without timestamps."""
     result = io.BytesIO()
     with zipfile.ZipFile(result, "w") as output:
         for name in jar.namelist():
-            if not UNUSED_FILE.match(name):
+            if platform.uses_file(name):
                 output.writestr(zipfile.ZipInfo(name), jar.read(name), zipfile.ZIP_DEFLATED)
     return result.getvalue()
 
 
-def package_jar(tree, component, paths):
+def package_jar(tree, platform, component, paths):
     """Trims a jar and updates its component. Returns the license and notice texts that it contains."""
     data = paths[0].read_bytes()
     jar = zipfile.ZipFile(io.BytesIO(data))
     original = [digest for digest in component.get("hashes", []) if digest["alg"] == "SHA-256"]
-    if original != [sha256(data)] or any(map(UNUSED_FILE.match, jar.namelist())):
-        data = repack(jar)
+    if original != [sha256(data)] or not all(map(platform.uses_file, jar.namelist())):
+        data = repack(jar, platform)
         paths[0].write_bytes(data)
         ancestor = {key: component[key] for key in ("type", "group", "name", "version", "purl")}
         component["pedigree"] = {
@@ -119,7 +158,7 @@ def take_license_texts(component):
 
 def format_notices(components, texts):
     """Lists the third-party components, followed by each distinct text once."""
-    lines = ["Skerry includes the following software. The notices of the Java runtime are in runtime/legal.", ""]
+    lines = ["Skerry includes the following software. The notices of a bundled Java runtime are in runtime/legal.", ""]
     numbers = {}
     for component in components:
         if component.get("group") == "io.skerry":
@@ -139,25 +178,33 @@ def format_notices(components, texts):
     return "\n".join(lines)
 
 
-def main(bom, tree):
+def main(bom, tree, platform):
+    select_jars(tree, platform)
     jars = link_duplicates(tree)
     resolved = {jar_name(component): component for component in bom["components"]}
+    is_portable = platform is PLATFORMS["portable"]
+    resolved = {name: it for name, it in resolved.items() if (name in jars if is_portable else platform.uses_jar(name))}
     if jars.keys() != resolved.keys():
         sys.exit(f"the distribution and the dependencies in deploy/pom.xml differ in {jars.keys() ^ resolved.keys()}")
     texts = {
-        component["bom-ref"]: package_jar(tree, component, jars[name]) + take_license_texts(component)
+        component["bom-ref"]: package_jar(tree, platform, component, jars[name]) + take_license_texts(component)
         for name, component in resolved.items()
     }
-    runtime = describe_runtime(tree)
-    bom["components"] = sorted([runtime, *resolved.values()], key=lambda component: component["purl"])
+    runtimes = [] if is_portable else [describe_runtime(tree)]
+    bom["components"] = sorted([*runtimes, *resolved.values()], key=lambda component: component["purl"])
     product = bom["metadata"]["component"]
     take_license_texts(product)
     product.update(name="skerry", description="A distributed file system")
-    next(it for it in bom["dependencies"] if it["ref"] == product["bom-ref"])["dependsOn"].append(runtime["bom-ref"])
+    shipped = {it["bom-ref"] for it in [product, *bom["components"]]}
+    bom["dependencies"] = [it for it in bom["dependencies"] if it["ref"] in shipped]
+    for it in bom["dependencies"]:
+        it["dependsOn"] = [ref for ref in it.get("dependsOn", []) if ref in shipped]
+        if it["ref"] == product["bom-ref"]:
+            it["dependsOn"] += [runtime["bom-ref"] for runtime in runtimes]
     bom["serialNumber"] = uuid.uuid5(uuid.NAMESPACE_URL, json.dumps(bom["components"])).urn
     (tree / "sbom.cdx.json").write_text(json.dumps(bom, indent=2) + "\n")
     (tree / "THIRD-PARTY-NOTICES").write_text(format_notices(bom["components"], texts))
 
 
 if __name__ == "__main__":
-    main(json.loads(Path(sys.argv[1]).read_text()), Path(sys.argv[2]))
+    main(json.loads(Path(sys.argv[1]).read_text()), Path(sys.argv[2]), PLATFORMS[sys.argv[3]])

@@ -1,10 +1,11 @@
-"""Verifies that an unpacked archive matches its SBOM, and that the libraries have source and Javadoc jars.
+"""Verifies that an unpacked archive matches its SBOM and its platform, and that the libraries have source and Javadoc.
 
-Usage: package-contents.py TREE SOURCE_ROOT
+Usage: package-contents.py TREE x86_64|aarch64|portable [SOURCE_ROOT]
 """
 
 import hashlib
 import json
+import re
 import sys
 import zipfile
 from pathlib import Path
@@ -42,6 +43,28 @@ def verify_sbom(tree, sbom):
         require(it.get("group") == "io.skerry" or name in notices, f"the notices omit {name}")
 
 
+def verify_linux(tree, architecture):
+    machine = {"x86_64": 62, "aarch64": 183}[architecture]
+    for path in filter(Path.is_file, tree.rglob("*")):
+        header = path.read_bytes()[:20]
+        require(header[:4] != b"\x7fELF" or header[18] == machine, f"{path} is for another architecture")
+    names = [path.name for path in tree.glob("lib/native/*")]
+    for part in "Corretto", "jnidispatch", "tcnative", "epoll", "rocksdb", "sqlite", "zstd":
+        require(sum(part in name for name in names) == 1, f"lib/native needs one library for {part}, but has {names}")
+
+
+def verify_portable(tree):
+    names = {name for jar in tree.glob("lib/*/*.jar") for name in zipfile.ZipFile(jar).namelist()}
+    for system in "darwin|Mac", "win|win32|Windows":
+        for architecture in "amd64|x86.64", "aarch64":
+            for library in "zstd", "sqlite", "jnidispatch":
+                pattern = re.compile(f"({system})[-/]({architecture})/.*{library}")
+                require(any(map(pattern.search, names)), f"no library matches {pattern.pattern}")
+    require(not any(name.startswith(("org/rocksdb/", "io/skerry/metadata/")) for name in names), "it includes a server")
+    require(not any(map(Path.is_symlink, tree.rglob("*"))), "it includes symbolic links, which Windows cannot unpack")
+    require(not re.search(rb"[^\r]\n", (tree / "bin/skerry.cmd").read_bytes()), "skerry.cmd needs CRLF line endings")
+
+
 def open_jar(module, suffix):
     jars = list(module.glob(f"target/*-{suffix}.jar"))
     require(jars, f"{module} has no {suffix} jar")
@@ -56,12 +79,16 @@ def verify_library(module, version):
     require(b'<div class="block">' in classes, f"the Javadoc of {module} has no text")
 
 
-def main(tree, source_root):
+def main(tree, platform, source_root=None):
     sbom = json.loads((tree / "sbom.cdx.json").read_text())
     verify_sbom(tree, sbom)
-    for module in LIBRARIES:
-        verify_library(source_root / module, sbom["metadata"]["component"]["version"])
+    if platform == "portable":
+        verify_portable(tree)
+    else:
+        verify_linux(tree, platform)
+    for module in LIBRARIES if source_root else []:
+        verify_library(Path(source_root, module), sbom["metadata"]["component"]["version"])
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), Path(sys.argv[2]))
+    main(Path(sys.argv[1]), *sys.argv[2:])

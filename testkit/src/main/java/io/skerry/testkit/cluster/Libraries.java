@@ -32,9 +32,11 @@ record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
   private static final Path DIR = BUILD.resolve("libraries");
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*[.](SF|DSA|RSA)");
 
-  /// Matches Linux x86-64 only. On other platforms the libraries are extracted at run time.
   private static final Pattern NATIVE =
-      Pattern.compile("librocksdbjni-linux64[.]so|META-INF/native/libnetty_[^/]*x86_64[.]so");
+      Pattern.compile(
+          System.getProperty("os.arch").equals("aarch64")
+              ? "librocksdbjni-linux-aarch64[.]so|META-INF/native/libnetty_[^/]*aarch_64[.]so"
+              : "librocksdbjni-linux64[.]so|META-INF/native/libnetty_[^/]*x86_64[.]so");
 
   static final Libraries INSTANCE = prepare();
 
