@@ -54,6 +54,9 @@ public final class Departures {
     }
     candidates =
         candidates.stream().filter(it -> it.base().on(side).type() == entry.type()).toList();
+    if (candidates.isEmpty() && entry.isDirectory() && !entry.attributes().hasMode()) {
+      return originOfChildren(to);
+    }
     List<Predicate<Item>> evidence =
         List.of(
             from -> from.base().on(side).resembles(entry),
@@ -65,6 +68,19 @@ public final class Departures {
       candidates = matching.isEmpty() ? candidates : matching;
     }
     return candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty();
+  }
+
+  /// Recognizes a directory by its entries, because some disks have no stable ID for it. As a new
+  /// directory, it would lose the mode that only the other side stores.
+  private Optional<Item> originOfChildren(Item to) {
+    if (byId.isEmpty() || to.hasBase()) {
+      return Optional.empty();
+    }
+    return tree.children(to.path()).stream()
+        .flatMap(child -> originOf(child).stream())
+        .findFirst()
+        .flatMap(child -> tree.find(TreePath.parent(child.path())))
+        .filter(from -> from.on(side).isAbsent() && childNames(from).equals(childNames(to)));
   }
 
   private Set<String> childNames(Item directory) {

@@ -259,6 +259,37 @@ class ForeignDiskTest {
     assertEquals("750\n600\n755", remote.shell("stat -c %a d2 secret2 script2"));
   }
 
+  /// Some disks report another time as the creation time.
+  @Test
+  void aRenamedDirectoryWithAnotherIdKeepsItsModeAndLinks() throws Exception {
+    open(Disk.WINDOWS);
+    remote.shell(
+        """
+        umask 022; mkdir -m 700 d d/sub; echo 1 >d/sub/f; ln -s sub d/link
+        mkdir -m 777 open; echo 2 >open/g
+        """);
+    sync();
+    move("d", "e");
+    for (String path : List.of("e", "e/sub")) {
+      Files.setAttribute(local.root.resolve(path), "creationTime", FileTime.fromMillis(1000));
+    }
+    local.write("new/h", "3");
+    move("open/g", "new/g");
+    Files.delete(local.root.resolve("open"));
+    assertEquals(Map.of(), sync());
+    assertEquals(
+        """
+        e d 700
+        e/link l 777
+        e/sub d 700
+        e/sub/f f 644
+        new d 755
+        new/g f 644
+        new/h f 644\
+        """,
+        remoteListing());
+  }
+
   @ParameterizedTest
   @EnumSource
   void anotherSpellingDoesNotEvadeARuleOfTheDevice(Disk disk) throws Exception {
