@@ -6,7 +6,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.UsageError;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

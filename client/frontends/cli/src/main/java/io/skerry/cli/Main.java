@@ -4,7 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.cli.shell.WindowsProcess;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import java.nio.charset.StandardCharsets;
 
 /// Entry point of the `skerry` command.

@@ -8,7 +8,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.skerry.client;
 
-import io.skerry.proto.files.OperatingSystem;
 import io.skerry.proto.files.Subprocess;
+import io.skerry.proto.types.OperatingSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.skerry.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import org.junit.jupiter.api.Test;
 
 class UmaskTest {

@@ -1,6 +1,5 @@
 package io.skerry.proto.types;
 
-import io.skerry.proto.files.OperatingSystem;
 import io.skerry.proto.files.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,5 @@
 package io.skerry.proto.types;
 
-import io.skerry.proto.files.OperatingSystem;
-
 /// Formats the arguments of the commands that messages suggest.
 public final class ShellWord {
   private ShellWord() {}

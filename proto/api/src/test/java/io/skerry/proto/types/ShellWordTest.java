@@ -2,7 +2,6 @@ package io.skerry.proto.types;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.proto.files.OperatingSystem;
 import org.junit.jupiter.api.Test;
 
 class ShellWordTest {

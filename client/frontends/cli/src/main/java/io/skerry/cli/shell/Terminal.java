@@ -2,7 +2,7 @@ package io.skerry.cli.shell;
 
 import io.skerry.client.spi.ControlCharacters;
 import io.skerry.json.Json;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -177,6 +177,7 @@ public final class Terminal {
 
   /// Prefers stty, because `System.console()` is unavailable when standard output is redirected, as
   /// in `$(...)`.
+  @SuppressWarnings("SystemConsoleNull") // it can be null again since JDK 25
   private String readHidden(String prompt) throws IOException {
     Console console = System.console();
     if (OperatingSystem.current() == OperatingSystem.WINDOWS && console != null) {

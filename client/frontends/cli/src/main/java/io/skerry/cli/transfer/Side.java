@@ -5,7 +5,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.local.LocalStore;
 import io.skerry.transfer.store.Store;

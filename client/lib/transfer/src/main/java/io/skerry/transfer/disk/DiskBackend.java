@@ -1,7 +1,7 @@
 package io.skerry.transfer.disk;
 
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.skerry.syncdaemon.desktop;
 
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.skerry.syncdaemon.folder;
 
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.sync.folder.FolderSync;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

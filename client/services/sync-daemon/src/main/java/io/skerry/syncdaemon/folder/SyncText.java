@@ -1,6 +1,6 @@
 package io.skerry.syncdaemon.folder;
 
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.proto.types.ShellWord;
 import io.skerry.proto.types.Units;
 import io.skerry.sync.Conflict;

@@ -1,6 +1,6 @@
 package io.skerry.syncdaemon.jobs;
 
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;

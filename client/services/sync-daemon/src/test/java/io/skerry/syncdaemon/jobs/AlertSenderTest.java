@@ -2,7 +2,7 @@ package io.skerry.syncdaemon.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.syncdaemon.desktop.FakePrograms;
 import io.skerry.syncdaemon.desktop.Notification;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.proto.types.Sha256;
 import io.skerry.syncdaemon.desktop.FakePrograms;
 import io.skerry.syncdaemon.jobs.DaemonControl.Outcome;

@@ -4,7 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.proto.files.OperatingSystem;
+import io.skerry.proto.types.OperatingSystem;
 import io.skerry.syncdaemon.jobs.DaemonControl;
 import java.io.IOException;
 import picocli.CommandLine.Command;

@@ -1,4 +1,4 @@
-package io.skerry.proto.files;
+package io.skerry.proto.types;
 
 /// The operating systems whose conventions a client follows.
 public enum OperatingSystem {
