@@ -220,6 +220,7 @@
                   <includeProvidedScope>false</includeProvidedScope>
                   <includeLicenseText>true</includeLicenseText>
                   <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
                 </configuration>
               </execution>
             </executions>

@@ -27,10 +27,10 @@ final class PortabilityTest {
               "Files\\.create(Symbolic)?Link|UnixDomainSocketAddress",
               "\\.force\\(true\\)|\"os\\.name\""));
 
-  /// Code that runs only on Linux, or that implements a file system instead of using one.
+  /// Code that runs only on Linux, or that works on Skerry's file system instead of a local one.
   private static final Pattern EXEMPT =
       Pattern.compile(
-          "/(fuse|hadoop|localcluster|client/nio|provision/(launch|local)"
+          "/(examples|fuse|hadoop|localcluster|client/nio|provision/(launch|local)"
               + "|cli/(mount|dev|quickstart)|cli/setup/ServerCommand\\.java)(/|$)");
 
   /// The places that deal with the differences between the systems.
@@ -53,6 +53,7 @@ final class PortabilityTest {
           Map.entry("RawArguments", "treats a missing file as valid arguments"),
           Map.entry("EnterKey", "has a case for each system"),
           Map.entry("LocalHost", "has a case for each system"),
+          Map.entry("OperatingSystem", "names the system"),
           Map.entry("ProcessEnvironment", "has a case for each system"),
           Map.entry("Side", "has a case for each system"),
           Map.entry("Terminal", "has a case for each system"),
