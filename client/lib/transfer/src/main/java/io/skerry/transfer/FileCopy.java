@@ -181,8 +181,8 @@ final class FileCopy extends EntryCopy {
 
   private Entry publish(PendingFile file, EntryAttributes attributes) throws IOException {
     return shared.isPresent()
-        ? file.overwrite(attributes, context::reportLoss)
-        : file.publish(attributes, replace, context::reportLoss);
+        ? file.overwrite(attributes, context.losses)
+        : file.publish(attributes, replace, context.losses);
   }
 
   /// Reads the source and returns the step to take once it is closed.

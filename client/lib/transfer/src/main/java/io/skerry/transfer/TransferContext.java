@@ -5,6 +5,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -33,6 +35,7 @@ final class TransferContext {
   final boolean sameStore;
   final TransferSettings settings;
   final TransferListener listener;
+  final Losses losses = new ReportedLosses();
   final AttributeMapper attributes;
   final ContentCopier contents;
   final Scheduler scheduler;
@@ -101,8 +104,7 @@ final class TransferContext {
   private void createAll(List<QueuedCreation> batch) {
     if (!isStopped()) {
       Iterator<Entry.Lookup> results =
-          to.createAll(batch.stream().map(QueuedCreation::creation).toList(), this::reportLoss)
-              .iterator();
+          to.createAll(batch.stream().map(QueuedCreation::creation).toList(), losses).iterator();
       batch.forEach(queued -> queued.callback().accept(results.next()));
     }
   }
@@ -114,8 +116,25 @@ final class TransferContext {
 
   private void updateAll(List<QueuedUpdate> batch) {
     if (!isStopped()) {
-      to.updateAll(batch.stream().map(QueuedUpdate::update).toList(), this::reportLoss);
+      to.updateAll(batch.stream().map(QueuedUpdate::update).toList(), losses);
       batch.forEach(queued -> queued.callback().run());
+    }
+  }
+
+  /// Counts each loss as a failure, and warns once of what the target does not support.
+  private final class ReportedLosses implements Losses {
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public void report(String message) {
+      reportLoss(message);
+    }
+
+    @Override
+    public void reportUnsupported(String message) {
+      if (warned.add(message)) {
+        listener.warned(message);
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// Sets the attributes of a local file, without following a symbolic link.
 ///
@@ -53,14 +54,12 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
     // The portable backend opens the file for each change, which the new mode may forbid.
     boolean timesSet =
         attempt("timestamps", () -> disk.setTimes(path, attributes.mtime(), attributes.atime()));
-    boolean modeSet = !link && attempt("the mode", () -> disk.setMode(path, wanted));
+    Optional<String> refusal = link ? Optional.empty() : failure(() -> disk.setMode(path, wanted));
     FileStat result =
         disk.find(path, /* follow= */ false).orElseThrow(() -> new NoSuchFileException(label));
     // Some file systems accept values that they cannot hold.
-    if (modeSet && result.isUnix() && (result.mode() & 07777) != wanted) {
-      report(
-          "mode " + Integer.toOctalString(wanted),
-          "stored as " + Integer.toOctalString(result.mode() & 07777));
+    if (refusal.isPresent() || (!link && result.isUnix() && (result.mode() & 07777) != wanted)) {
+      reportMode(wanted, result, refusal);
     }
     Instant mtime = attributes.mtime().orElse(result.mtime());
     if (timesSet
@@ -69,6 +68,17 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
       report("modification time " + mtime, "stored as " + result.mtime());
     }
     return result;
+  }
+
+  private void reportMode(int wanted, FileStat result, Optional<String> refusal) {
+    if (result.isUnix() && !new LocalEntry(disk, path, result).hasMode()) {
+      losses.reportUnsupported(
+          "the target disk stores no permissions; its mount options decide who can read the files");
+    } else {
+      report(
+          "mode " + Integer.toOctalString(wanted),
+          refusal.orElse("stored as " + Integer.toOctalString(result.mode() & 07777)));
+    }
   }
 
   private boolean setAcl(String name, List<AclEntry> acl) {
@@ -81,12 +91,17 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
   }
 
   private boolean attempt(String attribute, Change change) {
+    Optional<String> failure = failure(change);
+    failure.ifPresent(reason -> report(attribute, reason));
+    return failure.isEmpty();
+  }
+
+  private static Optional<String> failure(Change change) {
     try {
       change.run();
-      return true;
+      return Optional.empty();
     } catch (IOException e) {
-      report(attribute, LocalStore.reasonOf(e));
-      return false;
+      return Optional.of(LocalStore.reasonOf(e));
     }
   }
 

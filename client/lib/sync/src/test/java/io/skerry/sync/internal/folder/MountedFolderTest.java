@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
@@ -17,11 +18,19 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.state.SyncState;
+import io.skerry.transfer.PathFilter;
+import io.skerry.transfer.Transfer;
+import io.skerry.transfer.TransferListener;
+import io.skerry.transfer.TransferSettings;
 import io.skerry.transfer.disk.DiskBackend;
+import io.skerry.transfer.local.LocalStore;
+import io.skerry.transfer.store.Location;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +47,8 @@ class MountedFolderTest {
   @Parameter DiskBackend backend = DiskBackend.LINUX;
 
   private static final String TMPFS = "mount -t tmpfs -o size=4m tmpfs disk";
+  private static final String EXFAT =
+      "truncate -s 16M image; mkfs.exfat image && mount -t exfat-fuse -o loop image disk";
   @TempDir Path temp;
 
   private Path mount(String command) throws Exception {
@@ -71,9 +82,37 @@ class MountedFolderTest {
   }
 
   @Test
+  void transferToADiskWithoutModesWarnsOnce() throws Exception {
+    Path disk = mount(EXFAT);
+    TestFolder.shell(temp, "mkdir -p tree/dir; echo 1 >tree/a; echo 2 >tree/dir/b");
+    List<String> messages = new CopyOnWriteArrayList<>();
+    var listener =
+        new TransferListener() {
+          @Override
+          public void failed(Throwable failure) {
+            messages.add(failure.toString());
+          }
+
+          @Override
+          public void warned(String message) {
+            messages.add(message.substring(0, message.indexOf(';')));
+          }
+        };
+    var variables = Map.of("SKERRY_PORTABLE", backend == DiskBackend.LINUX ? "" : "1");
+    var user = new ProcessEnvironment(variables, temp, temp.resolve("home"));
+    var settings = new TransferSettings(2, PathFilter.ALL, Set.of());
+    try (LocalStore store = new LocalStore(temp.resolve("cache"), false, user);
+        Transfer transfer = new Transfer(store, store, settings, listener)) {
+      transfer.copy(
+          store.find(Location.of(temp + "/tree")).orElseThrow(), Location.of(disk + "/tree"));
+    }
+    assertEquals(List.of("the target disk stores no permissions"), messages);
+    assertEquals("1\n2", TestFolder.shell(disk, "cat tree/a tree/dir/b"));
+  }
+
+  @Test
   void scenario6CaseInsensitiveDisk() throws Exception {
-    Path disk =
-        mount("truncate -s 16M image; mkfs.exfat image && mount -t exfat-fuse -o loop image disk");
+    Path disk = mount(EXFAT);
     try (TestFolder folder = new TestFolder(disk, backend)) {
       folder.apply("dir", new Operation.MakeDirectory(ATTRIBUTES));
       folder.apply("dir/file", content("1"));
