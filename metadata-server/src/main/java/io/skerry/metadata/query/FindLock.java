@@ -23,9 +23,10 @@ public record FindLock(Caller caller, FileTarget target, LockRequest request) {
 
   /// Returns the conflicting lock with the lowest start offset, if any.
   ///
-  /// @throws RejectedException if the file does not exist or the caller may not take the lock
+  /// @throws RejectedException if the file does not exist or the caller may neither read nor write
   public Optional<Conflict> execute(StateReader state) throws RejectedException {
-    Inode file = file(state);
+    var shared = new LockRequest(request.owner(), request.range(), false, request.process());
+    Inode file = new FindLock(caller, target, shared).file(state);
     return new FileLocks(state, file.namespace(), file.id())
         .conflicts(request).stream()
             .min(Comparator.comparingLong(lock -> lock.range().start()))

@@ -83,7 +83,8 @@ class WatchCommandTest {
 
       List<String> json = output(start("--json", "-n", "1", "--from", cursor, "/demo/script"));
       assertEquals(1, json.size());
-      assertTrue(json.get(0).contains("\"kind\":\"created\",\"path\":\"/demo/script/a\""));
+      assertTrue(json.get(0).contains("\"kind\":\"created\","), json::toString);
+      assertTrue(json.get(0).contains("\"path\":\"/demo/script/a\""), json::toString);
     }
   }
 

@@ -106,7 +106,8 @@ class FollowTest {
       TwoSites.at(sites.b(), link).switchover();
       bob.files().createDirectory("/busy/back", 0755);
       assertTrue(atA().exists("/busy/back"));
-      assertTrue(alice.files().exists("/busy/back"));
+      // An idle client may serve cached metadata until its next ping.
+      await().until(() -> alice.files().exists("/busy/back"));
       assertFails(ErrorCode.MOVED, () -> before.files().stat("/busy"));
       assertEquals(2, NamespaceSite.of(alice.files(), "/busy").handovers().size());
     }

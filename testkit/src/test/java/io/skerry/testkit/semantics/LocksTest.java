@@ -98,6 +98,11 @@ final class LocksTest {
       assertEquals(19, holder.lock().end());
       assertEquals("user/alice", holder.principal());
       assertFalse(holder.local());
+      try (Skerry reader = cluster.connect("bob")) {
+        // SQLite asks this about a database that it may only read.
+        var write = LockSpec.exclusive(0, 15);
+        assertTrue(reader.files().locks().findConflict("/demo/exclude", write).isPresent());
+      }
     }
   }
 
