@@ -38,7 +38,9 @@ def inspect_pom(artifact, file):
 
 def inspect_jars(artifact, base, owners):
     require(any(it.endswith(".java") for it in names(base + "-sources.jar")), f"{artifact} has no sources")
-    require("index.html" in names(base + "-javadoc.jar"), f"{artifact} has no Javadoc")
+    # A tool that ignores /// comments still documents the implicit methods of records and enums, but not the classes.
+    with zipfile.ZipFile(base + "-javadoc.jar") as javadoc:
+        require(b'<div class="block">' in javadoc.read("allclasses-index.html"), f"{artifact} has no Javadoc")
     for name in names(base + ".jar"):
         if name.endswith(".class") and name != "module-info.class":
             require(name.startswith("io/skerry/"), f"{artifact} contains {name}, which is not relocated")

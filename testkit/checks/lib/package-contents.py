@@ -1,6 +1,6 @@
-"""Verifies that an unpacked archive matches its SBOM and its platform, and that the libraries have source and Javadoc.
+"""Verifies that an unpacked archive matches its SBOM and its platform.
 
-Usage: package-contents.py TREE x86_64|aarch64|portable [SOURCE_ROOT]
+Usage: package-contents.py TREE x86_64|aarch64|portable
 """
 
 import hashlib
@@ -10,7 +10,6 @@ import sys
 import zipfile
 from pathlib import Path
 
-LIBRARIES = ["proto/api", "proto/transport", "client/lib/core", "client/lib/transfer", "client/lib/sync", "client/frontends/hadoop"]
 
 
 def require(condition, problem):
@@ -65,29 +64,13 @@ def verify_portable(tree):
     require(not re.search(rb"[^\r]\n", (tree / "bin/skerry.cmd").read_bytes()), "skerry.cmd needs CRLF line endings")
 
 
-def open_jar(module, suffix):
-    jars = list(module.glob(f"target/*-{suffix}.jar"))
-    require(jars, f"{module} has no {suffix} jar")
-    return zipfile.ZipFile(jars[0])
-
-
-def verify_library(module, version):
-    sources = open_jar(module, f"{version}-sources").namelist()
-    require(any(name.endswith(".java") for name in sources), f"the source jar of {module} is empty")
-    # A tool that ignores /// comments still documents the implicit methods of records and enums, but not the classes.
-    classes = open_jar(module, f"{version}-javadoc").read("allclasses-index.html")
-    require(b'<div class="block">' in classes, f"the Javadoc of {module} has no text")
-
-
-def main(tree, platform, source_root=None):
+def main(tree, platform):
     sbom = json.loads((tree / "sbom.cdx.json").read_text())
     verify_sbom(tree, sbom)
     if platform == "portable":
         verify_portable(tree)
     else:
         verify_linux(tree, platform)
-    for module in LIBRARIES if source_root else []:
-        verify_library(Path(source_root, module), sbom["metadata"]["component"]["version"])
 
 
 if __name__ == "__main__":
