@@ -18,10 +18,12 @@ import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.codec.ChunkMessages;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 
 /// Creates files of one chunk each with the requests of `skerry put -r`, but hands the chunks to
 /// simulated nodes. Thread-safe.
@@ -30,6 +32,8 @@ final class SimulatedWriter {
   static final String NAMESPACE = "large";
 
   private static final int SALT_BYTES = 16;
+  private static final int MIN_REPLICAS = 2;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final SimulatedFleet fleet;
   private final MetadataCalls calls;
@@ -93,14 +97,17 @@ final class SimulatedWriter {
             .setStoredBytes(length)
             .setSalt(random(SALT_BYTES))
             .setCiphertextDigest(random(CiphertextDigest.BYTES));
-    grant
-        .getMembersList()
-        .forEach(
-            member ->
-                fleet
-                    .node(member.getNode())
-                    .flatMap(node -> node.write(grant))
-                    .ifPresent(chunk::addReceipts));
+    // Like a real client, retries while too few nodes are serving.
+    for (int attempt = 0; chunk.getReceiptsCount() < MIN_REPLICAS && attempt < 300; attempt++) {
+      if (attempt > 0) {
+        System.err.println("too few nodes are serving placement group " + grant.getPg());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      }
+      chunk.clearReceipts();
+      grant.getMembersList().stream()
+          .flatMap(member -> fleet.node(member.getNode()).stream())
+          .forEach(node -> node.write(grant).ifPresent(chunk::addReceipts));
+    }
     return chunk.build();
   }
 

@@ -87,11 +87,16 @@ public record Node(
     /// group a log entry, so free space is tracked coarsely, except when a node fills up or regains
     /// space.
     public boolean differsSignificantly(Space current) {
+      return differsUrgently(current)
+          || Math.abs(freeBytes - current.freeBytes) > current.capacityBytes / STEPS;
+    }
+
+    /// Returns whether the node's size has changed, or its ability to accept chunks.
+    public boolean differsUrgently(Space current) {
       return capacityBytes != current.capacityBytes
           || cacheBytes != current.cacheBytes
           || isFull() != current.isFull()
-          || fitsLargestChunk() != current.fitsLargestChunk()
-          || Math.abs(freeBytes - current.freeBytes) > current.capacityBytes / STEPS;
+          || fitsLargestChunk() != current.fitsLargestChunk();
     }
 
     private boolean fitsLargestChunk() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.SetNodeState;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
@@ -282,8 +283,12 @@ public final class MembershipHandlers implements BindableService {
     if (changed) {
       LOG.atInfo().addKeyValue("node", node.name()).addKeyValue("up", up).log("node state changed");
     }
-    if (changed || node.space().differsSignificantly(space)) {
-      submit(root, new SetNodeState(node.id(), up, request.getAddress(), space));
+    Command update = new SetNodeState(node.id(), up, request.getAddress(), space);
+    if (changed || node.space().differsUrgently(space)) {
+      submit(root, update);
+    } else if (node.space().differsSignificantly(space)) {
+      // The lease must not wait for a busy log. If this fails, the next heartbeat repeats it.
+      var _ = root.submit(new Submission(Caller.SERVICE, Optional.empty(), update));
     }
     return node.id();
   }

@@ -154,6 +154,7 @@ public final class JoinCall {
     while (true) {
       String server = servers.remove();
       servers.addLast(server);
+      boolean redirected = false;
       try {
         // Retries get longer timeouts, because a host name may resolve to several unreachable
         // addresses.
@@ -166,6 +167,7 @@ public final class JoinCall {
         if (leader.isPresent() && !leader.get().equals(server)) {
           servers.remove(leader.get());
           servers.addFirst(leader.get());
+          redirected = !attempts.containsKey(leader.get());
         }
         throwIfNotRetryable(detail);
         if (certificateError(e).isPresent()) {
@@ -182,7 +184,9 @@ public final class JoinCall {
             "",
             "could not join: " + untrusted.values().iterator().next());
       }
-      sleepBeforeRetry();
+      if (!redirected) {
+        sleepBeforeRetry();
+      }
       if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
         throw new SkerryException(ErrorCode.UNAVAILABLE, "", "could not join: " + lastError);
       }
