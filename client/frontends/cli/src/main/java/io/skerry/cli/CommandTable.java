@@ -91,20 +91,50 @@ final class CommandTable {
   /// Maps the aliases that commands declare to their primary names.
   private static final Map<String, String> ALIASES = Map.of("umount", "unmount");
 
+  /// The parts of `skerry --help`. Unlike in picocli's default, the commands precede the options.
+  private static final List<String> HELP_SECTIONS =
+      List.of(
+          UsageMessageSpec.SECTION_KEY_HEADER,
+          UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING,
+          UsageMessageSpec.SECTION_KEY_SYNOPSIS,
+          UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+          UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING,
+          UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+          UsageMessageSpec.SECTION_KEY_FOOTER_HEADING,
+          UsageMessageSpec.SECTION_KEY_FOOTER);
+
   private final List<Group> groups =
       List.of(
+          new Group(
+              "Everyday commands",
+              List.of(
+                  new Entry("ls", ListCommand::new),
+                  new Entry("put", PutCommand::new),
+                  new Entry("get", GetCommand::new),
+                  new Entry("sync", SyncCommand::new),
+                  new Entry("share", ShareCommand::new),
+                  new Entry("mount", MountCommand::new),
+                  new Entry("unmount", UnmountCommand::new),
+                  new Entry("version", VersionCommand::new),
+                  new Entry("trash", TrashCommand::new),
+                  new Entry("snapshot", SnapshotCommand::new),
+                  new Entry("console", ConsoleCommand::new),
+                  new Entry("health", HealthCommand::new))),
           new Group(
               "Getting started",
               List.of(
                   new Entry("quickstart", CommandTable::quickstart),
+                  new Entry("join", JoinCommand::new),
+                  new Entry("login", LoginCommand::new),
                   new Entry("completion", CompletionCommand::new))),
           new Group(
               "Files",
               List.of(
-                  new Entry("ls", ListCommand::new),
-                  new Entry("stat", StatCommand::new),
                   new Entry("cat", CatCommand::new),
                   new Entry("tail", TailCommand::new),
+                  new Entry("stat", StatCommand::new),
+                  new Entry("find", FindCommand::new),
+                  new Entry("cp", CopyCommand::new),
                   new Entry("mv", MoveCommand::new),
                   new Entry("rm", RemoveCommand::new),
                   new Entry("mkdir", MakeDirectoryCommand::new),
@@ -118,30 +148,12 @@ final class CommandTable {
                   new Entry("du", DiskUsageCommand::new),
                   new Entry("df", DiskFreeCommand::new),
                   new Entry("quota", QuotaCommand::new),
-                  new Entry("find", FindCommand::new),
                   new Entry("checksum", ChecksumCommand::new),
                   new Entry("watch", WatchCommand::new),
-                  new Entry("recall", RecallCommand::new),
-                  new Entry("snapshot", SnapshotCommand::new),
-                  new Entry("version", VersionCommand::new),
-                  new Entry("trash", TrashCommand::new))),
-          new Group(
-              "Transfers",
-              List.of(
-                  new Entry("put", PutCommand::new),
-                  new Entry("get", GetCommand::new),
-                  new Entry("cp", CopyCommand::new),
-                  new Entry("sync", SyncCommand::new))),
-          new Group(
-              "Mount",
-              List.of(
-                  new Entry("mount", MountCommand::new),
-                  new Entry("unmount", UnmountCommand::new),
-                  new Entry("csi", CsiCommand::new))),
+                  new Entry("recall", RecallCommand::new))),
           new Group(
               "Namespaces and access",
               List.of(
-                  new Entry("share", ShareCommand::new),
                   new Entry("namespace", NamespaceCommand::new),
                   new Entry("user", UserCommand::new),
                   new Entry("group", GroupCommand::new),
@@ -154,8 +166,6 @@ final class CommandTable {
           new Group(
               "Cluster operations",
               List.of(
-                  new Entry("console", ConsoleCommand::new),
-                  new Entry("health", HealthCommand::new),
                   new Entry("explain", ExplainCommand::new),
                   new Entry("audit", AuditCommand::new),
                   new Entry("node", NodeCommand::new),
@@ -173,10 +183,9 @@ final class CommandTable {
               "Servers and setup",
               List.of(
                   new Entry("init", InitCommand::new),
-                  new Entry("join", JoinCommand::new),
-                  new Entry("login", LoginCommand::new),
                   new Entry("enroll", EnrollCommand::new),
                   new Entry("server", ServerCommand::new),
+                  new Entry("csi", CsiCommand::new),
                   new Entry("cert", CertCommand::new),
                   new Entry("warm", this::warm))),
           new Group(
@@ -199,7 +208,7 @@ final class CommandTable {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new SkerryCommand(context.globals()));
     spec.version(VERSION);
     CommandLine root = new CommandLine(spec);
-    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    spec.usageMessage().sectionKeys(HELP_SECTIONS);
     root.getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, this::groupedCommandList);
 

@@ -10,8 +10,9 @@ import picocli.CommandLine.Option;
 /// The top-level command.
 @Command(
     name = "skerry",
-    header = "A distributed file system for data that spans multiple sites.",
+    header = "A distributed file system with folder sync, S3, history and mirroring.",
     synopsisSubcommandLabel = "COMMAND",
+    optionListHeading = "%nOptions:%n",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry quickstart              start a local server and run a demo",

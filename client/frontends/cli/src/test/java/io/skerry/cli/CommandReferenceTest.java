@@ -3,6 +3,7 @@ package io.skerry.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.GlobalOptions;
@@ -51,7 +52,8 @@ final class CommandReferenceTest {
   @Test
   void helpListsEveryCommandInExactlyOneGroup() {
     String help = root.getUsageMessage(Ansi.OFF);
-    String groups = help.substring(help.indexOf("\nGetting started:"), help.indexOf("\nExamples:"));
+    String groups =
+        help.substring(help.indexOf("\nEveryday commands:"), help.indexOf("\nOptions:"));
     assertEquals(
         subcommands(root).map(CommandLine::getCommandName).toList(),
         Pattern.compile("(?m)^  ([a-z0-9-]+)")
@@ -59,6 +61,14 @@ final class CommandReferenceTest {
             .results()
             .map(row -> row.group(1))
             .toList());
+  }
+
+  @Test
+  void helpShowsEverydayCommandsOnTheFirstScreen() {
+    List<String> screen = root.getUsageMessage(Ansi.OFF).lines().limit(24).toList();
+    for (String name : List.of("ls", "put", "get", "sync", "share", "mount", "quickstart")) {
+      assertTrue(screen.stream().anyMatch(line -> line.startsWith("  " + name + " ")), name);
+    }
   }
 
   @Test
