@@ -1,30 +1,20 @@
 """Drives Chromium over WebDriver for the console check. Arguments: SKERRY WORK MIB SABOTAGE."""
 import contextlib
 import hashlib
-import http.client
-import json
 import os
-import re
-import shutil
 import signal
 import statistics
-import subprocess
 import sys
 import time
 from pathlib import Path
 
+from browser import TIMEOUT_SECONDS, start_browser, wait_for
+
 WORK = Path(sys.argv[2])
 MIB = int(sys.argv[3])
 SABOTAGE = sys.argv[4] == "true"
-TIMEOUT_SECONDS = 120
 TRANSFER_SECONDS = TIMEOUT_SECONDS + MIB // 2
 PAGE_LOADS = 6
-FLAGS = [
-    "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-    "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--no-proxy-server",
-    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--window-size=1360,860",
-    f"--user-data-dir={WORK}/profile", *(["--no-sandbox"] if os.geteuid() == 0 else []),
-]
 # A timer that is set in an animation frame runs after that frame is painted.
 PAINT_PROBE = """
 new MutationObserver((changes, observer) => {
@@ -33,60 +23,6 @@ new MutationObserver((changes, observer) => {
   requestAnimationFrame(() => setTimeout(() => (window.paintedMillis = performance.now())));
 }).observe(document, { childList: true, subtree: true });
 """
-
-
-def wait_for(description, probe, seconds=TIMEOUT_SECONDS):
-    deadline = time.monotonic() + seconds
-    while not (result := probe()):
-        if time.monotonic() > deadline:
-            sys.exit(f"timed out after {seconds} s waiting for {description}")
-        time.sleep(0.2)
-    return result
-
-
-class Browser:
-    def __init__(self, port):
-        self.port = port
-        self.session = "/session"
-        capabilities = {
-            "goog:chromeOptions": {"binary": shutil.which("chromium"), "args": FLAGS},
-            "timeouts": {"implicit": TIMEOUT_SECONDS * 1000},
-        }
-        self.session += "/" + self.call("", capabilities={"alwaysMatch": capabilities})["sessionId"]
-
-    def call(self, path, **body):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 2 * TIMEOUT_SECONDS)) as connection:
-            connection.request("POST", self.session + path, json.dumps(body))
-            response = connection.getresponse()
-            value = json.load(response)["value"]
-        if response.status != 200:
-            sys.exit(f"chromedriver: {value['message']}")
-        return value
-
-    def devtools(self, command, **params):
-        self.call("/goog/cdp/execute", cmd=command, params=params)
-
-    def evaluate(self, expression):
-        return self.call("/execute/sync", script=f"return {expression}", args=[])
-
-    def find(self, selector):
-        (element,) = self.call("/element", using="css selector", value=selector).values()
-        return f"/element/{element}"
-
-    def load(self, url):
-        self.call("/url", url="about:blank")
-        self.call("/url", url=url)
-
-
-@contextlib.contextmanager
-def start_browser():
-    log = WORK / "chromedriver.log"
-    with log.open("w") as out:
-        driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=out, stderr=out, start_new_session=True)
-    try:
-        yield Browser(int(wait_for("chromedriver", lambda: re.search(r"on port ([1-9]\d*)", log.read_text()))[1]))
-    finally:
-        os.killpg(driver.pid, signal.SIGKILL)
 
 
 def measure(browser, name, url):
@@ -151,7 +87,7 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     link = (WORK / "link").read_text().strip()
     demo = link.split("#")[0] + "#/files?path=/demo"
-    with start_browser() as browser:
+    with start_browser(WORK) as browser:
         browser.load(link)
         browser.find(".sidebar")
         browser.devtools("Page.addScriptToEvaluateOnNewDocument", source=PAINT_PROBE)

@@ -29,7 +29,7 @@ class DistributionTest {
             .skip(1)
             .takeWhile(line -> !line.startsWith("```"))
             .toList();
-    assertTrue(tour.size() > 10, "the tour is missing from README.md");
+    assertTrue(tour.size() > 10 && tour.size() <= 15, "the tour needs 11 to 15 lines: " + tour);
     Commands.run(
         "cp", "-r", Transcript.REPOSITORY.resolve("docs").toString(), directory.toString());
     Files.createSymbolicLink(directory.resolve("docs/dangling"), Path.of("../nowhere"));
@@ -39,8 +39,8 @@ class DistributionTest {
     commands.addAll(
         """
         env -u SKERRY_DIR ./skerry ls /demo # prints "quickstart"
-        ./skerry dev kill s3 --no-wait
-        ./skerry dev kill s3 # fails with "not running"
+        ./skerry dev start && ./skerry dev kill s1 --no-wait # prints "killed s1"
+        ./skerry dev kill s1 # fails with "not running"
         ./skerry dev kill all # prints "killed s4"
         ./skerry server standalone # fails with "multi-process"
         """
