@@ -34,12 +34,13 @@ final class ExtendedAttributes {
     return HadoopExceptions.call(() -> attributes.get(path, name));
   }
 
+  /// The list of namespaces has no attributes, but DistCp reads them to test for support.
   List<String> list(String path) throws IOException {
-    return HadoopExceptions.call(() -> attributes.list(path));
+    return path.equals("/") ? List.of() : HadoopExceptions.call(() -> attributes.list(path));
   }
 
   Map<String, byte[]> getAll(String path) throws IOException {
-    return HadoopExceptions.call(() -> attributes.getAll(path));
+    return path.equals("/") ? Map.of() : HadoopExceptions.call(() -> attributes.getAll(path));
   }
 
   Map<String, byte[]> get(String path, List<String> names) throws IOException {

@@ -612,6 +612,15 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public AclStatus getAclStatus(Path path) throws IOException {
     String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
+    if (file.equals("/")) {
+      // The list of namespaces has no ACL, but DistCp reads it to find out if ACLs are supported.
+      FileStatus root = getFileStatus(path);
+      return new AclStatus.Builder()
+          .owner(root.getOwner())
+          .group(root.getGroup())
+          .setPermission(root.getPermission())
+          .build();
+    }
     return AclMapper.status(HadoopExceptions.call(() -> cluster().files().attributes().acl(file)));
   }
 

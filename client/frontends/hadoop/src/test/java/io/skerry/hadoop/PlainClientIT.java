@@ -28,6 +28,7 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FsShell;
+import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.Credentials;
 import org.apache.hadoop.security.token.DtUtilShell;
@@ -112,8 +113,13 @@ final class PlainClientIT {
           out.write(content);
         }
       }
-      String[] trees = {distCpPath("from").toString(), distCpPath("to").toString()};
-      run(dir, "", tokens(Path.of(tokens)), DistCp.class, trees);
+      List<AclEntry> acl = AclEntry.parseAclSpec("user:bob:r--", true);
+      files.modifyAclEntries(distCpPath("from/a"), acl);
+      files.setXAttr(distCpPath("from/a"), "user.color", new byte[] {7});
+      String[] arguments = {"-ppax", distCpPath("from").toString(), distCpPath("to").toString()};
+      run(dir, "", tokens(Path.of(tokens)), DistCp.class, arguments);
+      assertTrue(files.getAclStatus(distCpPath("to/a")).getEntries().containsAll(acl));
+      assertArrayEquals(new byte[] {7}, files.getXAttr(distCpPath("to/a"), "user.color"));
       for (String name : List.of("to/a", "to/inner/b")) {
         try (FSDataInputStream in = files.open(distCpPath(name))) {
           assertArrayEquals(content, in.readAllBytes(), name);
