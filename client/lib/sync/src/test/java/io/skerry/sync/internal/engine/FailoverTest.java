@@ -11,6 +11,7 @@ import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.engine.MemoryTree.RecoveryPoint;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -316,20 +317,22 @@ class FailoverTest extends TwoClientFixture {
   }
 
   /// Devices cannot order the states of a path that an entry has left and returned to, and may then
-  /// keep more than the last one.
+  /// keep more than the last one. Directories all look alike, so one that takes the place of
+  /// another counts as returning.
   private static boolean hasReturningEntry(List<RecoveryPoint> states) {
     Set<String> seen = new HashSet<>();
-    Set<String> previous = Set.of();
+    Map<String, Long> previous = Map.of();
     for (RecoveryPoint state : states) {
-      Set<String> current = new HashSet<>();
+      Map<String, Long> current = new HashMap<>();
       state
           .nodes()
           .forEach(
               (path, node) ->
-                  current.add(
-                      path + node.entry().detail() + ":" + node.entry().attributes().mtime()));
-      for (String entry : current) {
-        if (!seen.add(entry) && !previous.contains(entry)) {
+                  current.put(
+                      path + node.entry().detail() + ":" + node.entry().attributes().mtime(),
+                      node.entry().isDirectory() ? node.entry().id() : 0));
+      for (Map.Entry<String, Long> entry : current.entrySet()) {
+        if (!seen.add(entry.getKey()) && !entry.getValue().equals(previous.get(entry.getKey()))) {
           return true;
         }
       }
