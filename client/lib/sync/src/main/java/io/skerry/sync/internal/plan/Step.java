@@ -64,6 +64,9 @@ public record Step(Kind kind, Side target, Item item) {
     if (before.id() != source().id() || agreed.id() != expected().id()) {
       // What was granted on one file does not apply to the content of another.
       merged = own.differsInOwner(after) ? after : AttributeMerge.intersection(after, merged);
+    } else if (item.changed(target)) {
+      // The same holds in a conflict: a third site may have copied another file into this inode.
+      merged = AttributeMerge.intersection(after, merged);
     }
     return AttributeMerge.forContent(merged, after).withMtime(after.mtime());
   }

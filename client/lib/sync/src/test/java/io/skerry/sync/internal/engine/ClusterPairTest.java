@@ -3,7 +3,9 @@ package io.skerry.sync.internal.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.sync.ConflictPolicy;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +61,22 @@ class ClusterPairTest {
     branch.chmod("private/secret", 0600);
     branch.rename("private/secret", "d/secret");
     syncWithoutExposure();
+  }
+
+  @Test
+  void theWinnerOfAConflictDoesNotGetWhatWasGrantedOnTheLoser() throws IOException {
+    branch.write("f", "old");
+    branch.chmod("f", 0600);
+    link.sync();
+    branch.write("f", "secret");
+    hub.write("f", "published");
+    hub.chmod("f", 0644);
+    link.restart(link.options.withConflicts(path -> ConflictPolicy.LOCAL));
+    link.sync();
+    for (MemoryTree site : List.of(hub, branch)) {
+      assertEquals("secret", site.read("f"));
+      assertEquals(0600, site.entry("f").attributes().mode());
+    }
   }
 
   @Test

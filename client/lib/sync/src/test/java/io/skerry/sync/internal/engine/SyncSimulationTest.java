@@ -45,6 +45,7 @@ class SyncSimulationTest {
     "500433, CONCURRENT, false",
     "300206, SINGLE_WRITER, false",
     "900057, SINGLE_WRITER, true",
+    "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
   })
   void regressions(long seed, Simulation.Workload workload, boolean sites) throws IOException {
