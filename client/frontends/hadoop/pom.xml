@@ -194,6 +194,7 @@
           <argLine>${test.jvm}</argLine>
           <systemPropertyVariables>
             <skerry.test.shaded>${project.build.directory}/${project.build.finalName}-shaded.jar</skerry.test.shaded>
+            <skerry.test.jvmOptions>${jvm.options.file}</skerry.test.jvmOptions>
             <skerry.test.findJava>${maven.multiModuleProjectDirectory}/deploy/src/dist/bin/find-java</skerry.test.findJava>
           </systemPropertyVariables>
         </configuration>

@@ -59,6 +59,7 @@ public final class TestCluster {
       Process process =
           new ProcessBuilder(
                   java25(),
+                  "-XX:VMOptionsFile=" + System.getProperty("skerry.test.jvmOptions"),
                   "--enable-native-access=ALL-UNNAMED",
                   "--sun-misc-unsafe-memory-access=allow",
                   "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
