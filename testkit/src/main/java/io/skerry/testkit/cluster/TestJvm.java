@@ -22,23 +22,11 @@ public final class TestJvm {
           "-Daws.disableEc2Metadata=true",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.leakDetection.level=disabled",
+          "-XX:TieredStopAtLevel=1", // the native cipher needs no C2
           "-XX:+UseSerialGC",
           "-XX:+IgnoreUnrecognizedVMOptions", // the next option is Linux-only
           "-XX:+UseTransparentHugePages",
           "-Xlog:pagesize=off");
-
-  private static final List<String> SERVER_JIT_FLAGS = List.of("-XX:TieredStopAtLevel=1");
-
-  /// Compiles cipher code early with C2, the only compiler that uses the CPU's AES instructions.
-  private static final List<String> CLIENT_JIT_FLAGS =
-      List.of(
-          "-XX:Tier4InvocationThreshold=50000",
-          "-XX:Tier4MinInvocationThreshold=6000",
-          "-XX:Tier4CompileThreshold=150000",
-          "-XX:Tier4BackEdgeThreshold=400000",
-          "-XX:CompileCommand=quiet",
-          "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01",
-          "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.01");
 
   /// The coverage agent of the test JVM, if it has one.
   private static final List<String> AGENTS =
@@ -71,7 +59,6 @@ public final class TestJvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
-    command.addAll(isClient(mainClass) ? CLIENT_JIT_FLAGS : SERVER_JIT_FLAGS);
     command.addAll(options);
     command.addAll(AGENTS);
     command.add("-Djava.library.path=" + Libraries.INSTANCE.natives());
