@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A restarted metadata server leads a data group again, and no write fails meanwhile.
 @Tag("e2e")
+@Order(2)
 class LeaderSpreadClusterTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;

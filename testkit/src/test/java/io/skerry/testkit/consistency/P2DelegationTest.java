@@ -32,11 +32,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// P2 with client metadata caches (ADR 0012): every client sees a completed change, even if it was
 /// paused or partitioned while it had the old value cached.
 @ExclusiveCluster
+@Order(2)
 class P2DelegationTest {
   private static final int DATA_GROUP = 1;
   private static final long CACHE_BYTES = 8 << 20;

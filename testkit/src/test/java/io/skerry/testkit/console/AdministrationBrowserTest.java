@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,6 +48,7 @@ import org.openqa.selenium.Keys;
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith({SharedCluster.class, SharedBrowser.class})
 @ResourceLock(SharedBrowser.LOCK)
+@Order(2)
 class AdministrationBrowserTest {
   private TestConsole console;
   private ClusterAdmin admin;

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith(SharedBrowser.class)
 @ResourceLock(SharedBrowser.LOCK)
+@Order(2)
 class ClusterBrowserTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

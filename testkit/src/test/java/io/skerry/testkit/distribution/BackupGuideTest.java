@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the guide "Back up and restore" on a standalone server with default settings. The
 /// server's directory is deleted, and two users compare what their devices see before and after.
 @Tag("e2e")
+@Order(3)
 class BackupGuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 

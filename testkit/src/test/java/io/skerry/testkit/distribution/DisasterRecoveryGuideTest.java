@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The first line of each block names its site or user, each with a separate home directory.
 @Tag("e2e")
 @Requires({Requires.Feature.CURL, Requires.Feature.FUSE})
+@Order(3)
 class DisasterRecoveryGuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n# ([\\w-]+)\n(.*?)```");
   private static final Pattern INVITATION = Pattern.compile("skerry user invite (\\w+).*");

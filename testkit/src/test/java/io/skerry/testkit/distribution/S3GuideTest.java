@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// whole guide with the real clients.
 @Tag("e2e")
 @Requires(Requires.Feature.CURL)
+@Order(3)
 class S3GuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n# (\\w+)\n(.*?)```");
   private static final Pattern DOWNLOAD =

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the guide "Share a folder with your team" on a new standalone server with default
 /// settings. The first line of each block names its user, who has a separate home directory.
 @Tag("e2e")
+@Order(3)
 class TeamGuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n# (\\w+)\n(.*?)```");
   private static final Pattern INVITATION = Pattern.compile("skerry user invite (\\w+).*");

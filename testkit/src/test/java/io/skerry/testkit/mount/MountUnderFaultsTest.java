@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExclusiveCluster
 @Requires(Feature.FUSE)
+@Order(2)
 class MountUnderFaultsTest {
   private static final List<String> NODES = List.of("s1", "s2", "s3", "s4");
   private static final int SEGMENTS = 60;

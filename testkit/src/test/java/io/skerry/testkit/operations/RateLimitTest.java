@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A namespace's rate limits hold for all clients together, which slow down instead of failing.
 /// Only minimum durations are asserted, so a slow machine cannot fail the tests.
 @Tag("e2e")
+@Order(2)
 final class RateLimitTest {
   private static final int MIB = 1 << 20;
 

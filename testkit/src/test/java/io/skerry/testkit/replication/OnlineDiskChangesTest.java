@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The disks of a running node follow its configuration file, and what no longer fits on them moves
 /// to other nodes. The check `storage-nodes` covers more cases, under load.
 @Tag("e2e")
+@Order(2)
 class OnlineDiskChangesTest {
   private static final int FILES = 60;
   private static final int FILE_BYTES = 500_000;

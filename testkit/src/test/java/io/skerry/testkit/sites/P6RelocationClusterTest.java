@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P6 while a namespace with default settings changes its replicas and sites, although it shares
 /// its placement groups with `/demo`. Nodes s1, s3 and s5 are at site a; s2 and s4 are at b.
 @Tag("e2e")
+@Order(2)
 class P6RelocationClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> SITE_A = List.of("s1", "s3", "s5");
