@@ -53,6 +53,8 @@
 
     <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
     <class-path.phase>none</class-path.phase>
+    <!-- Modules that redistribute other projects' code set this to "prepare-package". -->
+    <license-texts.phase>none</license-texts.phase>
     <!-- Only the modules in deploy/maven are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
 
@@ -112,6 +114,9 @@
     <version.commons-codec>1.22.0</version.commons-codec>
     <version.commons-io>2.22.0</version.commons-io>
     <version.commons-lang>3.20.0</version.commons-lang>
+    <version.cyclonedx-core>13.5.0</version.cyclonedx-core>
+    <version.disruptor>4.0.0</version.disruptor>
+    <version.dropwizard-metrics>4.2.40</version.dropwizard-metrics>
     <version.error-prone>2.52.0</version.error-prone>
     <version.google-java-format>1.36.1</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
@@ -122,7 +127,9 @@
     <version.htm>3.1.1</version.htm>
     <version.jacoco>0.8.16</version.jacoco>
     <version.jackson>2.22.4</version.jackson>
+    <version.jctools>4.0.7</version.jctools>
     <version.jetty>12.1.15</version.jetty>
+    <!-- Version 8 needs Java 25. -->
     <version.jgit>7.8.1.202611041320-r</version.jgit>
     <version.jimfs>1.3.1</version.jimfs>
     <version.jna>5.19.1</version.jna>
@@ -310,6 +317,42 @@
       </dependency>
 
       <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-protobuf</artifactId>
+        <version>${version.grpc}</version>
+        <exclusions>
+          <!-- Only for StatusProto. -->
+          <exclusion>
+            <groupId>com.google.api.grpc</groupId>
+            <artifactId>proto-google-common-protos</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>${version.grpc}</version>
+        <exclusions>
+          <!-- An empty jar. -->
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-context</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-handler-proxy</artifactId>
+        <version>${version.netty}</version>
+        <exclusions>
+          <!-- gRPC supports only HTTP proxies. -->
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-socks</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${version.rocksdb}</version>
@@ -319,15 +362,15 @@
         <artifactId>jraft-core</artifactId>
         <version>${version.jraft}</version>
         <exclusions>
-          <!-- Shadows the Netty 4.2 classes. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-all</artifactId>
-          </exclusion>
-          <!-- Object deserialisation with known vulnerabilities; nothing here uses it. -->
+          <!-- JRaft's own transport, which gRPC replaces. -->
           <exclusion>
             <groupId>com.alipay.sofa</groupId>
-            <artifactId>hessian</artifactId>
+            <artifactId>bolt</artifactId>
+          </exclusion>
+          <!-- For a log storage that RaftLogStorage replaces. -->
+          <exclusion>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>jna</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -657,14 +700,66 @@
         <version>${version.asm}</version>
       </dependency>
       <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>${version.error-prone}</version>
-      </dependency>
-      <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${version.guava}</version>
+        <exclusions>
+          <!-- An empty jar. -->
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+
+      <!-- Libraries that JRaft uses, in place of the old versions that it declares. -->
+      <dependency>
+        <groupId>com.lmax</groupId>
+        <artifactId>disruptor</artifactId>
+        <version>${version.disruptor}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${version.dropwizard-metrics}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jctools</groupId>
+        <artifactId>jctools-core</artifactId>
+        <version>${version.jctools}</version>
+      </dependency>
+
+      <!-- Other libraries' annotations, which only the compiler reads. This scope keeps them out of all packages. -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${version.error-prone}</version>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.github.stephenc.jcip</groupId>
+        <artifactId>jcip-annotations</artifactId>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.android</groupId>
+        <artifactId>annotations</artifactId>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.findbugs</groupId>
+        <artifactId>jsr305</artifactId>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.j2objc</groupId>
+        <artifactId>j2objc-annotations</artifactId>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-annotations</artifactId>
+        <scope>provided</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -748,14 +843,7 @@
                 <artifactSet>
                   <excludes>
                     <!-- Annotations that are not needed at run time. -->
-                    <exclude>com.google.android:annotations</exclude>
-                    <exclude>com.google.code.findbugs:jsr305</exclude>
-                    <exclude>com.google.errorprone:*</exclude>
-                    <exclude>com.google.j2objc:*</exclude>
-                    <exclude>org.codehaus.mojo:*</exclude>
                     <exclude>org.jspecify:*</exclude>
-                    <!-- Google's API messages, which the gRPC classes in use do not need. -->
-                    <exclude>com.google.api.grpc:proto-google-common-protos</exclude>
                   </excludes>
                 </artifactSet>
                 <relocations>
@@ -832,7 +920,7 @@
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                     <resource>META-INF/THIRD-PARTY.txt</resource>
-                    <file>${maven.multiModuleProjectDirectory}/deploy/maven/THIRD-PARTY.txt</file>
+                    <file>${maven.multiModuleProjectDirectory}/deploy/THIRD-PARTY.txt</file>
                   </transformer>
                 </transformers>
               </configuration>
@@ -969,6 +1057,26 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The licenses that deploy/THIRD-PARTY.txt names. This library is only a source of the SPDX texts. -->
+            <id>license-texts</id>
+            <phase>${license-texts.phase}</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.cyclonedx</groupId>
+                  <artifactId>cyclonedx-core-java</artifactId>
+                  <version>${version.cyclonedx-core}</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <includes>licenses/Apache-2.0.txt,licenses/blessing.txt,licenses/BSD-2-Clause.txt,licenses/BSD-3-Clause.txt,licenses/BSL-1.0.txt,licenses/bzip2-1.0.6.txt,licenses/CC0-1.0.txt,licenses/EPL-2.0.txt,licenses/ISC.txt,licenses/MIT.txt,licenses/MIT-0.txt,licenses/MPL-2.0.txt,licenses/OFL-1.1.txt,licenses/OpenSSL.txt,licenses/Zlib.txt</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>fetch-formatter</id>
             <inherited>false</inherited>
             <phase>validate</phase>
@@ -1050,6 +1158,7 @@
                 <bannedDependencies>
                   <excludes>
                     <exclude>io.netty:netty-all</exclude>
+                    <exclude>com.alipay.sofa:bolt</exclude>
                     <exclude>com.alipay.sofa:hessian</exclude>
                     <exclude>com.caucho:hessian</exclude>
                     <exclude>io.grpc:grpc-netty-shaded</exclude>
@@ -1122,7 +1231,8 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
+            <!-- protoc generates fall-through cases. Error Prone reports those in the sources. -->
+            <arg>-Xlint:all,-classfile,-fallthrough,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:VMOptionsFile=${jvm.options.file}</arg>
             <!-- A forked compiler exits before the optimizing JIT pays off. -->

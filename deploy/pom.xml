@@ -172,6 +172,9 @@
     </profile>
     <profile>
       <id>release</id>
+      <properties>
+        <license-texts.phase>prepare-package</license-texts.phase>
+      </properties>
       <!-- The only library of which the distribution lacks the other architecture's build. -->
       <dependencies>
         <dependency>
@@ -218,7 +221,6 @@
                   <projectType>application</projectType>
                   <outputFormat>json</outputFormat>
                   <includeProvidedScope>false</includeProvidedScope>
-                  <includeLicenseText>true</includeLicenseText>
                   <skipAttach>true</skipAttach>
                   <skipNotDeployed>false</skipNotDeployed>
                 </configuration>

@@ -18,6 +18,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <license-texts.phase>prepare-package</license-texts.phase>
     <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
     <!-- The Hadoop version bundled with Spark 3.5. -->
     <hadoop.oldest>3.3.4</hadoop.oldest>

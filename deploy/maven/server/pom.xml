@@ -18,6 +18,7 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven.compiler.release>25</maven.compiler.release>
+    <license-texts.phase>prepare-package</license-texts.phase>
     <sources.phase>package</sources.phase>
     <sources.includes>
       deploy/standalone/src/main/java/**
@@ -33,6 +34,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}/deploy</directory>
+        <includes>
+          <include>THIRD-PARTY.txt</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
@@ -72,6 +82,12 @@
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
                   </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
                 </transformer>
               </transformers>
             </configuration>

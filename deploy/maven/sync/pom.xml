@@ -17,6 +17,7 @@
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <license-texts.phase>prepare-package</license-texts.phase>
     <sources.phase>package</sources.phase>
     <sources.includes>
       client/lib/transfer/src/main/java/**

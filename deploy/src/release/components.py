@@ -1,14 +1,14 @@
 """Trims the libraries of a distribution, and describes them in an SBOM and in third-party notices.
 
-Usage: components.py MAVEN_BOM TREE PLATFORM
+Usage: components.py MAVEN_BOM LICENSES TREE PLATFORM
 
+LICENSES is a directory with the standard license texts, named by their SPDX identifiers.
 PLATFORM is linux-x86_64, linux-aarch64 or portable. TREE has the jars of all of them, and no lib/native.
 
 Maven's BOM describes the artifacts that were resolved. The SBOM describes the files that are shipped: it has their
 locations and digests, and adds the unpacked native libraries and the Java runtime.
 """
 
-import base64
 import hashlib
 import io
 import json
@@ -20,6 +20,8 @@ import zipfile
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import parse_qs, quote, urlsplit
+
+import notices
 
 # RocksDB, SQLite and Zstandard include 95 MB of libraries for other platforms, and PDF.js 7 MB of builds and source
 # maps that the console does not serve. Signatures slow down each start. Other jars keep their files and digests.
@@ -98,7 +100,7 @@ def select_jars(tree, platform):
 
 
 def repack(jar, platform):
-    """Returns a jar without unused files and without timestamps."""
+    """Returns a jar without unused files, modes and timestamps."""
     result = io.BytesIO()
     with zipfile.ZipFile(result, "w") as output:
         for name in jar.namelist():
@@ -112,7 +114,11 @@ def package_jar(tree, platform, component, paths):
     data = paths[0].read_bytes()
     jar = zipfile.ZipFile(io.BytesIO(data))
     original = [digest for digest in component.get("hashes", []) if digest["alg"] == "SHA-256"]
-    if original != [sha256(data)] or not all(map(platform.uses_file, jar.namelist())):
+    if component["group"] == "io.skerry":
+        # Maven copies the modes of the files, which depend on the umask.
+        data = repack(jar, platform)
+        paths[0].write_bytes(data)
+    elif original != [sha256(data)] or not all(map(platform.uses_file, jar.namelist())):
         data = repack(jar, platform)
         paths[0].write_bytes(data)
         ancestor = {key: component[key] for key in ("type", "group", "name", "version", "purl")}
@@ -150,35 +156,49 @@ def describe_runtime(tree):
     }
 
 
-def take_license_texts(component):
-    """Removes the texts of a component's licenses, which belong in the notices, and returns them."""
-    texts = [choice.get("license", {}).pop("text", None) for choice in component.get("licenses", [])]
-    return [base64.b64decode(text["content"]).decode() for text in texts if text]
-
-
-def format_notices(components, texts):
-    """Lists the third-party components, followed by each distinct text once."""
-    lines = ["Skerry includes the following software. The notices of a bundled Java runtime are in runtime/legal.", ""]
-    numbers = {}
+def apply_notice(entry, components):
+    """Replaces the licenses that the POMs offer with the chosen one. The first jar lists the embedded projects."""
     for component in components:
-        if component.get("group") == "io.skerry":
+        component["licenses"] = [{"expression": entry.license()}]
+    for name, license, copyright in entry.includes():
+        embedded = {"type": "library", "name": name, "licenses": [{"expression": license}], "copyright": copyright}
+        components[0].setdefault("components", []).append(embedded)
+
+
+def runtime_notice(runtime):
+    return [
+        f"Java runtime: {runtime['name']} {runtime['version']} by {runtime['publisher']}",
+        "  License: " + runtime["licenses"][0]["expression"],
+        "  Source: " + runtime["externalReferences"][0]["url"],
+        "  Notice: The license and the notices for the code that the runtime includes are in runtime/legal.",
+        "",
+    ]
+
+
+def format_notices(components, texts, licenses):
+    """Lists the catalog's entries for the shipped components, followed by each distinct text once."""
+    introduction, entries = notices.read_catalog()
+    lines = ["\n\n".join(introduction), ""]
+    lines += [line for it in components if it["type"] == "platform" for line in runtime_notice(it)]
+    numbers = {}
+    for entry in entries:
+        if not (shipped := [it for it in components if it["name"] in entry.artifacts()]):
             continue
-        if not component.get("licenses"):
-            sys.exit(f"{component['purl']} declares no license")
-        lines.append(" ".join(component[key] for key in ("group", "name", "version") if key in component))
-        if "publisher" in component:
-            lines.append("  Publisher: " + component["publisher"])
-        for choice in component["licenses"]:
-            lines.append("  License: " + " ".join(choice.get("license", choice).values()))
-        lines += ["  Source: " + it["url"] for it in component.get("externalReferences", []) if it["type"] == "vcs"]
-        own = {numbers.setdefault(text.strip(), len(numbers) + 1) for text in texts.get(component["bom-ref"], [])}
-        lines += [f"  See text {number} below." for number in sorted(own)] + [""]
+        own = [text for it in shipped for text in texts[it["bom-ref"]]]
+        for path in (licenses / f"{id}.txt" for id in sorted(entry.license_ids())):
+            if not path.exists():
+                sys.exit(f"no text for the license {path.stem}; add it to the execution license-texts in pom.xml")
+            own.append(path.read_text())
+        lines += [line for line in entry.text.splitlines() if not line.startswith("  Jars: ")]
+        lines += [f"  Jar: {it['group']} {it['name']} {it['version']}" for it in shipped]
+        references = sorted({numbers.setdefault(text.strip(), len(numbers) + 1) for text in own})
+        lines += ["  Texts below: " + ", ".join(map(str, references)), ""]
     for text, number in numbers.items():
         lines += [f" Text {number} ".center(80, "="), "", *text.splitlines(), ""]
     return "\n".join(lines)
 
 
-def main(bom, tree, platform):
+def main(bom, licenses, tree, platform):
     select_jars(tree, platform)
     jars = link_duplicates(tree)
     resolved = {jar_name(component): component for component in bom["components"]}
@@ -186,14 +206,13 @@ def main(bom, tree, platform):
     resolved = {name: it for name, it in resolved.items() if (name in jars if is_portable else platform.uses_jar(name))}
     if jars.keys() != resolved.keys():
         sys.exit(f"the distribution and the dependencies in deploy/pom.xml differ in {jars.keys() ^ resolved.keys()}")
-    texts = {
-        component["bom-ref"]: package_jar(tree, platform, component, jars[name]) + take_license_texts(component)
-        for name, component in resolved.items()
-    }
+    texts = {it["bom-ref"]: package_jar(tree, platform, it, jars[name]) for name, it in resolved.items()}
+    for entry in notices.read_catalog()[1]:
+        if shipped := [it for name in entry.artifacts() for it in resolved.values() if it["name"] == name]:
+            apply_notice(entry, shipped)
     runtimes = [] if is_portable else [describe_runtime(tree)]
     bom["components"] = sorted([*runtimes, *resolved.values()], key=lambda component: component["purl"])
     product = bom["metadata"]["component"]
-    take_license_texts(product)
     product.update(name="skerry", description="A distributed file system")
     shipped = {it["bom-ref"] for it in [product, *bom["components"]]}
     bom["dependencies"] = [it for it in bom["dependencies"] if it["ref"] in shipped]
@@ -203,8 +222,8 @@ def main(bom, tree, platform):
             it["dependsOn"] += [runtime["bom-ref"] for runtime in runtimes]
     bom["serialNumber"] = uuid.uuid5(uuid.NAMESPACE_URL, json.dumps(bom["components"])).urn
     (tree / "sbom.cdx.json").write_text(json.dumps(bom, indent=2) + "\n")
-    (tree / "THIRD-PARTY-NOTICES").write_text(format_notices(bom["components"], texts))
+    (tree / "THIRD-PARTY-NOTICES").write_text(format_notices(bom["components"], texts, licenses))
 
 
 if __name__ == "__main__":
-    main(json.loads(Path(sys.argv[1]).read_text()), Path(sys.argv[2]), PLATFORMS[sys.argv[3]])
+    main(json.loads(Path(sys.argv[1]).read_text()), Path(sys.argv[2]), Path(sys.argv[3]), PLATFORMS[sys.argv[4]])

@@ -1,0 +1,18 @@
+name: Set up the build
+description: Installs JDK 17, JDK 25, Maven and micromamba in a Debian container.
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        git config --system --add safe.directory "$PWD"
+        apt-get update -q
+        apt-get install -q -y --no-install-recommends maven openjdk-17-jdk-headless python3
+    - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      with:
+        init-shell: none
+        generate-run-shell: false
