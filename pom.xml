@@ -100,66 +100,66 @@
     <checkstyle.skip>true</checkstyle.skip>
 
     <version.accp>2.5.0</version.accp>
-    <version.archunit>1.5.0</version.archunit>
-    <version.asm>9.7.1</version.asm>
+    <version.archunit>1.5.1</version.archunit>
+    <version.asm>9.11.1</version.asm>
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
-    <version.awaitility>4.3.0</version.awaitility>
-    <version.aws>2.59.7</version.aws>
+    <version.awaitility>4.4.1</version.awaitility>
+    <version.aws>2.61.7</version.aws>
     <version.axe>4.6.3</version.axe>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
     <version.checkstyle>12.3.1</version.checkstyle>
-    <version.commons-cli>1.9.0</version.commons-cli>
-    <version.commons-codec>1.22.0</version.commons-codec>
+    <version.commons-cli>1.11.0</version.commons-cli>
+    <version.commons-codec>1.23.0</version.commons-codec>
     <version.commons-io>2.22.0</version.commons-io>
-    <version.commons-lang>3.20.0</version.commons-lang>
+    <version.commons-lang>3.22.0</version.commons-lang>
     <version.cyclonedx-core>13.5.0</version.cyclonedx-core>
     <version.disruptor>4.0.0</version.disruptor>
     <version.dropwizard-metrics>4.2.40</version.dropwizard-metrics>
     <version.error-prone>2.52.0</version.error-prone>
     <version.google-java-format>1.36.1</version.google-java-format>
-    <version.grpc>1.85.1</version.grpc>
+    <version.grpc>1.86.0</version.grpc>
     <!-- The gRPC code generator is released less often than the runtime. -->
-    <version.grpc-generator>1.83.0</version.grpc-generator>
-    <version.guava>33.6.0-jre</version.guava>
+    <version.grpc-generator>1.86.0</version.grpc-generator>
+    <version.guava>33.8.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
     <version.htm>3.1.1</version.htm>
     <version.jacoco>0.8.16</version.jacoco>
-    <version.jackson>2.22.4</version.jackson>
+    <version.jackson>2.23.1</version.jackson>
     <version.jctools>4.0.7</version.jctools>
-    <version.jetty>12.1.15</version.jetty>
+    <version.jetty>12.1.16</version.jetty>
     <!-- Version 8 needs Java 25. -->
     <version.jgit>7.8.1.202611041320-r</version.jgit>
-    <version.jimfs>1.3.1</version.jimfs>
+    <version.jimfs>1.3.2</version.jimfs>
     <version.jna>5.19.1</version.jna>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
     <version.junit>6.1.3</version.junit>
     <version.kotlin>2.2.21</version.kotlin>
-    <version.logback>1.6.6</version.logback>
-    <version.lucene>10.6.0</version.lucene>
+    <version.logback>1.6.10</version.logback>
+    <version.lucene>10.6.1</version.lucene>
     <version.marked>18.1.3</version.marked>
-    <version.micrometer>1.17.2</version.micrometer>
+    <version.micrometer>1.18.1</version.micrometer>
     <version.mock-oauth2>6.0.2</version.mock-oauth2>
-    <version.netty>4.2.17.Final</version.netty>
-    <version.nimbus-jose>10.10</version.nimbus-jose>
-    <version.nimbus-oidc>11.39</version.nimbus-oidc>
+    <version.netty>4.2.22.Final</version.netty>
+    <version.nimbus-jose>10.11.1</version.nimbus-jose>
+    <version.nimbus-oidc>11.39.1</version.nimbus-oidc>
     <version.nullaway>0.14.3</version.nullaway>
-    <version.parquet>1.16.0</version.parquet>
+    <version.parquet>1.18.1</version.parquet>
     <version.pdfjs>5.4.624</version.pdfjs>
     <version.picocli>4.7.7</version.picocli>
     <version.preact>10.28.0</version.preact>
     <version.progressbar>0.10.2</version.progressbar>
-    <version.protobuf>4.36.2</version.protobuf>
-    <version.rocksdb>11.8.1</version.rocksdb>
-    <version.selenium>4.53.0</version.selenium>
+    <version.protobuf>4.37.1</version.protobuf>
+    <version.rocksdb>11.14.0</version.rocksdb>
+    <version.selenium>4.55.0</version.selenium>
     <version.slf4j>2.0.20</version.slf4j>
-    <version.sqlite>3.54.1.0</version.sqlite>
+    <version.sqlite>3.55.0.0</version.sqlite>
     <version.snakeyaml>2.5</version.snakeyaml>
     <version.uplot>1.6.30</version.uplot>
-    <version.zstd>1.6.0-1</version.zstd>
+    <version.zstd>1.6.0-3</version.zstd>
   </properties>
 
   <dependencyManagement>
@@ -792,7 +792,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -800,19 +800,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -929,15 +929,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.2.0</version>
+          <version>3.3.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -947,7 +947,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.moditect</groupId>
