@@ -127,6 +127,8 @@
     <version.htm>3.1.1</version.htm>
     <version.jacoco>0.8.16</version.jacoco>
     <version.jackson>2.23.1</version.jackson>
+    <version.japicmp>0.27.0</version.japicmp>
+    <version.javassist>3.30.2-GA</version.javassist>
     <version.jctools>4.0.7</version.jctools>
     <version.jetty>12.1.16</version.jetty>
     <!-- Version 8 needs Java 25. -->
@@ -634,6 +636,23 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${version.archunit}</version>
+      </dependency>
+      <dependency>
+        <!-- The excluded library only writes XML reports. -->
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${version.japicmp}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.glassfish.jaxb</groupId>
+            <artifactId>jaxb-runtime</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.javassist</groupId>
+        <artifactId>javassist</artifactId>
+        <version>${version.javassist}</version>
       </dependency>
       <!-- Required by Hadoop's contract tests. -->
       <dependency>

@@ -21,7 +21,7 @@ public record BackupHeader(
     long createdMillis,
     byte[] wrappedKey) {
   private static final long MAGIC = 0x534b455252594255L; // "SKERRYBU"
-  private static final int VERSION = 5;
+  private static final int VERSION = 6;
   private static final int MAX_KEY_BYTES = 1_024;
 
   byte[] encode() {

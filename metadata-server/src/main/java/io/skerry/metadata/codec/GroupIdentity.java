@@ -9,7 +9,7 @@ import io.skerry.proto.stored.StateIdentity;
 public record GroupIdentity(String cluster, int group, long incarnation) {
   /// Precedes the protobuf message: a zero byte, which no protobuf parser accepts as a tag, and the
   /// format version.
-  private static final ByteString HEADER = ByteString.copyFrom(new byte[] {0, 10});
+  private static final ByteString HEADER = ByteString.copyFrom(new byte[] {0, 11});
 
   public byte[] encode() {
     StateIdentity stored =

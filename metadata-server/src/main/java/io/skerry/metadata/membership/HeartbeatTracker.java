@@ -6,6 +6,7 @@ import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -63,6 +65,7 @@ public final class HeartbeatTracker {
   /// @param corruption description of corrupt metadata rows or chunk indexes; empty if none
   /// @param failedDisks description of a storage node's failed disks; empty if none
   /// @param formatLevel highest supported format level
+  /// @param version the release that the server runs
   public record Report(
       Node.Space space,
       long skewMillis,
@@ -70,7 +73,8 @@ public final class HeartbeatTracker {
       AvailableMasterKeys keys,
       String corruption,
       String failedDisks,
-      int formatLevel) {
+      int formatLevel,
+      String version) {
     /// Creates a report without master keys, corruption or failed disks.
     public Report(Node.Space space, long skewMillis, Optional<Duration> certificateTtl) {
       this(
@@ -80,7 +84,8 @@ public final class HeartbeatTracker {
           AvailableMasterKeys.UNKNOWN,
           "",
           "",
-          FormatLevel.INITIAL);
+          FormatLevel.INITIAL,
+          Release.version());
     }
   }
 
@@ -269,14 +274,27 @@ public final class HeartbeatTracker {
   /// Returns each server's highest supported format level, keyed by `ROLE/NAME`. An unresponsive
   /// server maps to 0, because it could come back with any version.
   public Map<String, Integer> formatLevels(List<Node> nodes) {
-    Map<String, Integer> levels = new TreeMap<>();
-    voters().forEach(it -> levels.put(it.peer().principal(), formatLevel(it.up(), it.report())));
-    nodes.forEach(it -> levels.put(it.principal(), formatLevel(it.up(), report(it.id()))));
-    return levels;
+    return fromReports(nodes, Report::formatLevel, 0);
   }
 
-  private static int formatLevel(boolean up, Optional<Report> report) {
-    return up ? report.map(Report::formatLevel).orElse(0) : 0;
+  /// Returns the release of each responsive server, keyed by `ROLE/NAME`.
+  public Map<String, String> versions(List<Node> nodes) {
+    Map<String, String> versions = fromReports(nodes, Report::version, "");
+    versions.values().removeIf(String::isEmpty);
+    return versions;
+  }
+
+  private <T> Map<String, T> fromReports(List<Node> nodes, Function<Report, T> field, T unknown) {
+    Map<String, T> values = new TreeMap<>();
+    for (Voter voter : voters()) {
+      Optional<Report> report = voter.report().filter(_ -> voter.up());
+      values.put(voter.peer().principal(), report.map(field).orElse(unknown));
+    }
+    for (Node node : nodes) {
+      Optional<Report> report = report(node.id()).filter(_ -> node.up());
+      values.put(node.principal(), report.map(field).orElse(unknown));
+    }
+    return values;
   }
 
   /// Returns whether no node has arrived within the quiet period.

@@ -12,6 +12,7 @@ import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.rpc.StoreReport;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreRegistry;
 import java.time.Duration;
@@ -181,7 +182,8 @@ public final class PeerHeartbeatSender implements AutoCloseable {
               self.keys(),
               self.corruption(),
               "",
-              FormatLevel.supported());
+              FormatLevel.supported(),
+              Release.version());
       heartbeats.recordPeerHeartbeat(self.name(), report, probes.reachability());
       eligibility.step(groups.all(), LeaderEligibility.ineligible(heartbeats));
       if (self.isRenewalDue()) {

@@ -26,6 +26,7 @@ import io.skerry.transport.limit.FairExecutor;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.net.BindException;
@@ -172,7 +173,7 @@ final class Ports implements AutoCloseable {
             .executor(handlers)
             .addService(MalformedRequests.guard(service));
     interceptors.reversed().forEach(builder::intercept);
-    return start(builder.build(), listen);
+    return start(builder.intercept(VersionCheck.INSTANCE).build(), listen);
   }
 
   private NettyServerBuilder builder(HostPort listen, SslContext context) {

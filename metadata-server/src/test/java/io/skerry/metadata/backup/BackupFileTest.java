@@ -149,7 +149,7 @@ class BackupFileTest {
   void preReleaseBackupIsRejected() throws IOException {
     Path file = write("old");
     byte[] bytes = Files.readAllBytes(file);
-    bytes[15] = 2; // the last byte of the version, after the part length and the magic number
+    bytes[15] = 5; // the last byte of the version, after the part length and the magic number
     Files.write(file, bytes);
     IOException failure = assertThrows(IOException.class, () -> read(file, 0));
     assertTrue(failure.toString().contains("incompatible version"), failure::toString);

@@ -2,44 +2,37 @@ package io.skerry.metadata.codec;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Change;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /// Compares row encodings with a golden file and fuzzes the decoders.
 final class StorageFormatTest {
-  private static final String GOLDEN_FILE = "/stored-rows.txt";
+  private static final Path GOLDEN = Path.of("src/test/resources/stored-rows.txt");
   private static final int FUZZ_ITERATIONS = 2_000;
 
   @Test
   void rowEncodingsMatchGoldenFile() throws IOException {
     List<String> actual = SampleRows.ALL.stream().map(StorageFormatTest::line).toList();
-    List<String> golden;
-    try (InputStream file = StorageFormatTest.class.getResourceAsStream(GOLDEN_FILE)) {
-      golden =
-          new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
-              .lines()
-              .toList();
+    if (Boolean.getBoolean("skerry.updateGolden")) {
+      Files.write(GOLDEN, actual);
     }
-    List<String> unmatched = new ArrayList<>(actual);
-    unmatched.removeAll(golden);
-    // Add a line for each new row type. Never change a line: older servers would misread the row.
-    assertTrue(
-        unmatched.isEmpty(), "missing from " + GOLDEN_FILE + ":\n" + String.join("\n", unmatched));
+    List<String> golden = Files.readAllLines(GOLDEN);
+    // For a new field, add a sample: `ReleasedFormatsTest` fails if a line of a release is gone.
+    assertIterableEquals(golden, actual, "update with -Dskerry.updateGolden=true");
     for (String line : golden) {
       String[] parts = line.split(" ", -1);
       Row row = RowCodec.decode(Table.valueOf(parts[0]), bytes(parts[2]));

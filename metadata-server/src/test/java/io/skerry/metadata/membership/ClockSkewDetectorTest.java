@@ -53,7 +53,14 @@ class ClockSkewDetectorTest {
     assertEquals(Set.of(), ineligible(voter("a", HAS_SPACE, 0), skewed("b", 25_000), unknown("c")));
     HeartbeatTracker.Report corrupt =
         new HeartbeatTracker.Report(
-            HAS_SPACE, 0, Optional.empty(), AvailableMasterKeys.UNKNOWN, "group 1: corrupt", "", 1);
+            HAS_SPACE,
+            0,
+            Optional.empty(),
+            AvailableMasterKeys.UNKNOWN,
+            "group 1: corrupt",
+            "",
+            1,
+            "0.1.0");
     assertEquals(
         Set.of("a:1"), ineligible(voter("a", Optional.of(corrupt)), voter("b", HAS_SPACE, 0)));
   }

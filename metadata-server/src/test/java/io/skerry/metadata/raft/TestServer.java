@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ final class TestServer {
     Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber))
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.server(tls))
             .maxInboundMessageSize(RaftTransport.MAX_MESSAGE_BYTES)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)

@@ -21,13 +21,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DataFormatCheckTest {
   @TempDir private Path data;
 
-  /// The first four files have a pre-release format; the last two have a future format.
+  /// The first four files have a pre-release format, and the last two a future one.
   @ParameterizedTest
   @CsvSource({
     "group-0/state/identity, 0a0263311807",
     "group-1/snapshot/snapshot_9/identity, 0a02633110011807",
     "group-1/log/segment-3.log, 534b4552525900010000000000000007",
-    "group-0/state/identity, 00070a0263311807",
+    "group-0/state/identity, 000a0a0263311807",
     "group-0/state/identity, 007f0a0263311807",
     "group-1/log/segment-3.log, 534b4552525900030000000000000007"
   })

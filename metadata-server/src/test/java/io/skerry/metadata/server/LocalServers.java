@@ -21,6 +21,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -123,6 +124,7 @@ final class LocalServers implements AutoCloseable {
   ManagedChannel channel(int port, SslContext context) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port)
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(context)
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();

@@ -128,10 +128,8 @@ final class ThreeServersTest {
     MutualTls grace = servers.join(token(Role.USER, "grace"));
     long inode = create(frank, file("library", "book")).getInode();
     FileRef inodeRef = FileRef.newBuilder().setNamespace("library").setBase(inode).build();
-    OpenFileRequest byPath =
-        OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file("library", "book")).build();
-    OpenFileRequest byInode =
-        OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(inodeRef).build();
+    OpenFileRequest byPath = OpenFileRequest.newBuilder().setFile(file("library", "book")).build();
+    OpenFileRequest byInode = OpenFileRequest.newBuilder().setFile(inodeRef).build();
 
     ByteString handle = open(grace, byPath).getReadHandle();
 
@@ -180,9 +178,6 @@ final class ThreeServersTest {
     createNamespace("salted", "sally");
     FileRef file = file("salted", "f");
     long inode = create(admin, file).getInode();
-    assertRefused(
-        ErrorCode.NOT_SUPPORTED,
-        () -> open(admin, OpenFileRequest.newBuilder().setFile(file).build()));
 
     long writer = servers.onLeader(admin, channel -> openSession(channel, "salted"));
     var request =
@@ -191,9 +186,9 @@ final class ThreeServersTest {
             .setNamespace("salted")
             .setInode(inode);
     var chunk = request.addChunksBuilder().setLength(1);
-    assertRefused(ErrorCode.NOT_SUPPORTED, () -> commit(admin, request.build()));
     for (List<String> fields :
         List.of(
+            List.of("", "d".repeat(32)),
             List.of("s".repeat(15), "d".repeat(32)),
             List.of("\0".repeat(16), "d".repeat(32)),
             List.of("s".repeat(16), ""))) {
@@ -342,7 +337,7 @@ final class ThreeServersTest {
     assertRefused(
         ErrorCode.ROLE_REFUSED, () -> heartbeat(node, heartbeat.toBuilder().setName("s2").build()));
     assertRefused(
-        ErrorCode.ROLE_REFUSED,
+        ErrorCode.INCOMPATIBLE_VERSION,
         () -> heartbeat(node, heartbeat.toBuilder().clearFormatLevel().build()));
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.STORAGE, "m1"));
     HeartbeatRequest.Builder starting =

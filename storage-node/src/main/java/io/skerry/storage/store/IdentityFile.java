@@ -15,7 +15,7 @@ import java.util.Optional;
 /// synced.
 final class IdentityFile {
   private static final String PREFIX = "skerry-storage-identity-v";
-  private static final String HEADING = PREFIX + 4;
+  private static final String HEADING = PREFIX + 5;
 
   private final Path file;
 

@@ -255,7 +255,7 @@ final class DiskSetTest {
   @Test
   void incompatibleDiskFailsStartupBeforeAnyDiskIsModified() throws Exception {
     Path disk = Files.createDirectory(dir.resolve("b"));
-    for (int version : new int[] {3, 5}) {
+    for (int version : new int[] {4, 6}) {
       String identity =
           "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
       Path file = Files.writeString(disk.resolve("identity"), identity);

@@ -29,6 +29,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.Capability;
@@ -491,10 +492,10 @@ final class MembershipTest {
   }
 
   @Test
-  void preReleaseLeaderFailsStartup() throws Exception {
-    metadata.setFormatLevel(0);
+  void newerFormatLevelFailsStartup() throws Exception {
+    metadata.setFormatLevel(FormatLevel.NEWEST + 1);
     StorageServer server = closeAfterTest(StorageServer.start(dir("s1").config()));
     StartRefusedException error = assertThrows(StartRefusedException.class, server::awaitReady);
-    assertTrue(error.toString().contains("pre-release build"), error::toString);
+    assertTrue(error.toString().contains("install a newer version"), error::toString);
   }
 }

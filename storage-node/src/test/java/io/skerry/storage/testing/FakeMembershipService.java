@@ -28,6 +28,7 @@ import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,7 @@ public final class FakeMembershipService
   public FakeMembershipService(TestCa ca) throws Exception {
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.server(ca.issue(Role.METADATA, "m1")))
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)

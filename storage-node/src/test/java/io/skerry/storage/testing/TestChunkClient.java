@@ -31,6 +31,7 @@ import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.nio.ByteBuffer;
@@ -54,6 +55,7 @@ public final class TestChunkClient implements AutoCloseable {
   public TestChunkClient(TestNodeDirectory node, MutualTls identity) throws SSLException {
     this.channel =
         NettyChannelBuilder.forAddress("127.0.0.1", node.port())
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(identity))
             .overrideAuthority(ServerNames.ofNode(Role.STORAGE, node.name()))
             .build();

@@ -33,6 +33,7 @@ import io.skerry.storage.testing.TestPacks;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.store.StoreRegistry;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -73,6 +74,7 @@ final class ShardRebuilderTest {
     TestCa ca = new TestCa("c1");
     source =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.server(ca.issue(Role.STORAGE, "s2")))
             .addService(new FakeShardService())
             .build()

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Reserves free loopback ports for one cluster until closed, so that a server can start late or
 /// restart on its port. Each test JVM has an exclusive port range below the ephemeral ports.
 public final class FreePorts implements AutoCloseable {
-  private static final int FIRST = 20_000;
+  private static final int FIRST = Integer.getInteger("skerry.test.firstPort", 20_000);
   private static final int RANGE = 1_000;
   private static final int RANGES = 12;
 

@@ -27,6 +27,7 @@ import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.ServerNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,6 +160,7 @@ class P8ExactlyOnceTest {
   private static ManagedChannel channel(String address) {
     try {
       return NettyChannelBuilder.forTarget(address)
+          .intercept(VersionCheck.INSTANCE)
           .sslContext(TlsContexts.client(cluster.config("alice", "a").tls()))
           .overrideAuthority(ServerNames.ofRole(Role.METADATA))
           .build();

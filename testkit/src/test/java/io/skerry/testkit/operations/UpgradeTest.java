@@ -16,6 +16,7 @@ import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -68,7 +69,7 @@ class UpgradeTest {
     }
   }
 
-  /// Pre-release builds do not send the format header.
+  /// A server that reports no level is below every level.
   private static void assertVoteRequiresFormatHeader(LocalCluster cluster) throws SkerryException {
     List<String> servers = cluster.metadataServers();
     Path identity = cluster.server("m1").directory().resolve("conf/tls");
@@ -86,7 +87,7 @@ class UpgradeTest {
           assertThrows(
               StatusRuntimeException.class,
               () -> ClientCalls.blockingUnaryCall(call, HealthRequest.getDefaultInstance()));
-      assertTrue(refusal.toString().contains("pre-release build"), refusal::toString);
+      assertTrue(refusal.toString().contains("install a newer version"), refusal::toString);
     }
   }
 
@@ -100,7 +101,8 @@ class UpgradeTest {
     UpgradeStatus expected =
         new UpgradeStatus(
             FormatLevel.NEWEST,
-            Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", storageLevel));
+            Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", storageLevel),
+            Map.of("metadata/m1", Release.version(), "storage/s1", Release.version()));
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()

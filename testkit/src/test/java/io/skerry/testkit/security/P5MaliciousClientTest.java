@@ -42,6 +42,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -89,6 +90,7 @@ class P5MaliciousClientTest {
   private ManagedChannel channel(MutualTls tls, String server) throws IOException {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(server)
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(tls))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .directExecutor()
@@ -188,7 +190,7 @@ class P5MaliciousClientTest {
     OpenFileReply opened =
         NamespaceServiceGrpc.newBlockingStub(channel(tls, leader()))
             .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .openFile(OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).build());
+            .openFile(OpenFileRequest.newBuilder().setFile(file).build());
     return LeaseChunksRequest.newBuilder()
         .setNamespace("retained")
         .setSession(session)

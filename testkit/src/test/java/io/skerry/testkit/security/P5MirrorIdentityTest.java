@@ -44,6 +44,7 @@ import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -233,6 +234,7 @@ class P5MirrorIdentityTest {
     Set<String> denied = new TreeSet<>();
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(cluster.metadataServers().getFirst())
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();

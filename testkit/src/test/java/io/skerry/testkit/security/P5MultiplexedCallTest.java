@@ -30,6 +30,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.auth.Impersonation;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.ServerNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,7 @@ class P5MultiplexedCallTest {
     ClientConfig config = cluster.config(user, "a");
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(server)
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();

@@ -22,6 +22,7 @@ import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -165,6 +166,7 @@ class P5OperatorRoleTest {
       throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(address)
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(config.tls()))
             .overrideAuthority(ServerNames.ofRole(server))
             .build();

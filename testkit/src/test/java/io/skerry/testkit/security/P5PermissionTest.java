@@ -41,6 +41,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.ServerNames;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -240,7 +241,11 @@ class P5PermissionTest {
   }
 
   private static ManagedChannel channel(String address, SslContext tls, String name) {
-    return NettyChannelBuilder.forTarget(address).sslContext(tls).overrideAuthority(name).build();
+    return NettyChannelBuilder.forTarget(address)
+        .intercept(VersionCheck.INSTANCE)
+        .sslContext(tls)
+        .overrideAuthority(name)
+        .build();
   }
 
   private static void describe(ManagedChannel channel) {

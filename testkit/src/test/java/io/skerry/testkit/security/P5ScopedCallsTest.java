@@ -242,7 +242,7 @@ class P5ScopedCallsTest {
 
   /// Obtains what the user's other clients hold, and might leak.
   private void openAndStageOutside(RawClient owner, long session) {
-    var open = OpenFileRequest.newBuilder().setFile(path("up/out/hidden-file")).setSaltedKeys(true);
+    var open = OpenFileRequest.newBuilder().setFile(path("up/out/hidden-file"));
     var opened = owner.call(NamespaceServiceGrpc.getOpenFileMethod(), open.build());
     handle = opened.getReadHandle();
     outside.add(inode(opened.getAttributes().getInode()).toBuilder().setHandle(handle).build());
@@ -256,11 +256,7 @@ class P5ScopedCallsTest {
   /// Precedes the random calls, because the handle expires.
   private void assertHandleIsRefused(RawClient client, FileStatus file) {
     OpenFileRequest reopen =
-        OpenFileRequest.newBuilder()
-            .setFile(inode(file.inode()))
-            .setReadHandle(handle)
-            .setSaltedKeys(true)
-            .build();
+        OpenFileRequest.newBuilder().setFile(inode(file.inode())).setReadHandle(handle).build();
     var refusal =
         assertThrows(
             StatusRuntimeException.class,
@@ -373,9 +369,7 @@ class P5ScopedCallsTest {
     }
 
     private static boolean isUsuallyRequired(FieldDescriptor field) {
-      return field
-              .getName()
-              .matches("id|inode|namespace|session|salted_keys|name|object_key|staged|lock|share")
+      return field.getName().matches("id|inode|namespace|session|name|object_key|staged|lock|share")
           || (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
               && field.getMessageType().getName().equals("FileRef")
               && field.getContainingOneof() == null);

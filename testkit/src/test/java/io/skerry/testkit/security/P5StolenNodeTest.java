@@ -36,6 +36,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -250,6 +251,7 @@ class P5StolenNodeTest {
 
   private static ManagedChannel toMetadata(MutualTls tls) throws Exception {
     return NettyChannelBuilder.forTarget(cluster.metadataServers().get(0))
+        .intercept(VersionCheck.INSTANCE)
         .sslContext(TlsContexts.client(tls))
         .overrideAuthority(ServerNames.ofRole(Role.METADATA))
         .build();
@@ -258,6 +260,7 @@ class P5StolenNodeTest {
   private static ManagedChannel toNode(MutualTls tls, ClusterDescription.Node node)
       throws Exception {
     return NettyChannelBuilder.forTarget(node.address())
+        .intercept(VersionCheck.INSTANCE)
         .sslContext(TlsContexts.client(tls))
         .overrideAuthority(ServerNames.ofNode(Role.STORAGE, node.name()))
         .build();

@@ -20,6 +20,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.auth.Impersonation;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class RawClient implements AutoCloseable {
     for (String server : servers) {
       channels.add(
           NettyChannelBuilder.forTarget(server)
+              .intercept(VersionCheck.INSTANCE)
               .sslContext(TlsContexts.client(tls))
               .overrideAuthority(ServerNames.ofRole(Role.METADATA))
               .build());

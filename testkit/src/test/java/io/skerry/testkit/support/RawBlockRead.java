@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
           config,
           NamespaceServiceGrpc.newBlockingStub(server)
               .withDeadlineAfter(1, TimeUnit.MINUTES)
-              .openFile(OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).build()));
+              .openFile(OpenFileRequest.newBuilder().setFile(file).build()));
     } finally {
       server.shutdownNow();
     }
@@ -119,6 +120,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
   public static ManagedChannel channel(ClientConfig config, String address, String name)
       throws IOException {
     return NettyChannelBuilder.forTarget(address)
+        .intercept(VersionCheck.INSTANCE)
         .sslContext(TlsContexts.client(config.tls()))
         .overrideAuthority(name)
         .build();

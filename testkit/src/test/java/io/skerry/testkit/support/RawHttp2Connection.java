@@ -21,6 +21,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
+import io.skerry.transport.net.ProtocolVersion;
 import io.skerry.transport.net.Sockets;
 import io.skerry.transport.security.ServerNames;
 import java.util.List;
@@ -79,6 +80,7 @@ public final class RawHttp2Connection implements AutoCloseable {
             ":scheme=https",
             ":path=/" + method.getFullMethodName(),
             "content-type=application/grpc",
+            ProtocolVersion.HEADER.name() + '=' + ProtocolVersion.CURRENT.text(),
             "te=trailers")) {
       block.writeByte(0); // HPACK literal without indexing
       for (String part : header.split("=", -1)) {

@@ -70,6 +70,7 @@ import io.skerry.cli.sync.jobs.JobSubcommand;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
+import io.skerry.proto.types.Release;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /// takes longer than most commands run. A command declares its subcommands in its `@Command`
 /// annotation. Each [Subcommand] receives the [CommandContext] after construction.
 final class CommandTable {
-  private static final String VERSION = "skerry 0.1.0";
+  private static final String VERSION = "skerry " + Release.version();
 
   /// Maps the aliases that commands declare to their primary names.
   private static final Map<String, String> ALIASES = Map.of("umount", "unmount");

@@ -10,6 +10,7 @@ import io.skerry.csi.v1.GetPluginInfoResponse;
 import io.skerry.csi.v1.IdentityGrpc;
 import io.skerry.csi.v1.PluginCapability;
 import io.skerry.csi.v1.ProbeResponse;
+import io.skerry.proto.types.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
 
 /// One process of the driver, listening on a Unix socket. Thread-safe.
 public final class CsiServer implements AutoCloseable {
-  private static final String VERSION = "0.1.0";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Server server;
@@ -91,7 +91,11 @@ public final class CsiServer implements AutoCloseable {
     @Override
     public void getPluginInfo(Empty request, StreamObserver<GetPluginInfoResponse> out) {
       Calls.reply(
-          out, GetPluginInfoResponse.newBuilder().setName(name).setVendorVersion(VERSION).build());
+          out,
+          GetPluginInfoResponse.newBuilder()
+              .setName(name)
+              .setVendorVersion(Release.version())
+              .build());
     }
 
     @Override

@@ -28,6 +28,7 @@ final class TransferContext {
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.UNAUTHENTICATED,
           ErrorCode.SUSPENDED,
+          ErrorCode.INCOMPATIBLE_VERSION,
           ErrorCode.WRONG_CLUSTER);
 
   final Store from;

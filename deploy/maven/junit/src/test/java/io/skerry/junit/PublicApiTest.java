@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -17,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Compares the classes of the published libraries with the exports of their module descriptors.
+/// Compares the classes of the published libraries with the exports of their module descriptors,
+/// and with the API of every release.
 final class PublicApiTest {
   private static final String TO_ALL = "exports ([\\w.]+);";
   private static final String TO_ALL_OR_SYNC = "exports ([\\w.]+)";
@@ -25,13 +27,8 @@ final class PublicApiTest {
   /// Since no relocated package is exported, no relocated type can appear.
   @Test
   void signaturesUseOnlyExportedAndJdkTypes() throws IOException {
-    Set<String> api = exports("client", TO_ALL);
-    api.addAll(exports("sync", TO_ALL));
-    api.add("io.skerry.junit");
-    JavaClasses classes =
-        new ClassFileImporter()
-            .withImportOption(it -> api.stream().anyMatch(name -> it.matches(classesIn(name))))
-            .importPackages(api);
+    Set<String> api = apiPackages();
+    JavaClasses classes = apiClasses();
     assertEquals(api, classes.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()));
     Set<String> leaks = new TreeSet<>();
     for (JavaClass type : classes.stream().filter(PublicApiTest::isAccessible).toList()) {
@@ -58,6 +55,36 @@ final class PublicApiTest {
     assertTrue(used.contains("io.skerry.client"));
     used.removeAll(exports("client", TO_ALL_OR_SYNC));
     assertEquals(Set.of(), used);
+  }
+
+  /// Also leaves `target/api.jar`, which `testkit/releases/freeze` copies.
+  @Test
+  void applicationsOfEveryReleaseStillCompileAndLink() throws IOException {
+    Path current = Path.of("target", "api.jar");
+    ApiJar.write(apiClasses().stream().filter(PublicApiTest::isAccessible).toList(), current);
+    try (Stream<Path> files = Files.walk(Path.of("../../../testkit/releases"))) {
+      for (Path released : files.filter(it -> it.endsWith("api.jar")).toList()) {
+        assertEquals(
+            Set.of(),
+            ApiJar.breakingChanges(released, current),
+            "incompatible with " + released + "; see docs/reference/compatibility.md");
+      }
+    }
+  }
+
+  private static Set<String> apiPackages() throws IOException {
+    Set<String> api = exports("client", TO_ALL);
+    api.addAll(exports("sync", TO_ALL));
+    api.add("io.skerry.junit");
+    return api;
+  }
+
+  private static JavaClasses apiClasses() throws IOException {
+    List<Pattern> packages = apiPackages().stream().map(PublicApiTest::classesIn).toList();
+    return new ClassFileImporter()
+        .withImportOption(it -> !it.contains("test-classes"))
+        .withImportOption(it -> packages.stream().anyMatch(it::matches))
+        .importPackages(apiPackages());
   }
 
   private static Pattern classesIn(String packageName) {

@@ -7,7 +7,6 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.cluster.FormatLevels;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.inode.Inodes;
@@ -35,7 +34,6 @@ public record DeleteNamespace(long nowNanos, Caller caller, int namespace, boole
     if (Namespaces.isDeleted(state, namespace)) {
       return Outcome.done();
     }
-    FormatLevels.requireDeletion(state);
     Namespace row = state.require(Namespace.key(namespace), ErrorCode.RETRY);
     NamespaceInventory inventory = NamespaceInventory.of(state, namespace);
     if (!inventory.obstacles().isEmpty()) {

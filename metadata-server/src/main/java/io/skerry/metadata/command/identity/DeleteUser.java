@@ -16,7 +16,6 @@ import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Share;
-import io.skerry.metadata.rules.cluster.FormatLevels;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -35,7 +34,6 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    FormatLevels.requireDeletion(state);
     User user =
         state
             .get(User.key(name))

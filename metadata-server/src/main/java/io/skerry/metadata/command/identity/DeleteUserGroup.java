@@ -14,7 +14,6 @@ import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Share;
-import io.skerry.metadata.rules.cluster.FormatLevels;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -35,7 +34,6 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    FormatLevels.requireDeletion(state);
     UserGroup group =
         state.get(UserGroup.key(name)).orElseThrow(() -> notFound("No such group: " + name));
     if (group.gid() == 0) {

@@ -1,17 +1,14 @@
 package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
-import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.account.User;
-import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SyncJobStatus;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,10 +31,6 @@ public record ReportSyncJob(long nowMillis, String user, SyncJobStatus status) i
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (state.get(ClusterIdentity.singletonKey()).orElseThrow().formatLevel()
-        < FormatLevel.SYNC_JOBS) {
-      throw notPermitted("Sync job reports need a newer format; run: skerry upgrade --finalize");
-    }
     validate();
     state.require(User.key(user), ErrorCode.UNAUTHENTICATED);
     Optional<SyncJob> previous = state.get(SyncJob.key(user, status.id()));

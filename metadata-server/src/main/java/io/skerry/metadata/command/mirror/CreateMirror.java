@@ -19,7 +19,6 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Role;
@@ -50,9 +49,6 @@ public record CreateMirror(
     Caller caller = access.caller();
     if (!caller.isMirror()) {
       Permissions.requireSuperuser(caller);
-    }
-    if (state.clusterIdentity().formatLevel() < FormatLevel.MIRRORS) {
-      throw notPermitted("Mirrors need a newer format; run: skerry upgrade --finalize");
     }
     Namespaces.requireNotDeleted(state, access.namespace());
     MirrorRules.requireWord("ID", access.id());

@@ -23,7 +23,6 @@ import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.ReplicatedGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
-import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -96,23 +95,20 @@ public record CreateNamespace(
     Namespace namespace =
         new Namespace(id, name, uid, gid, bits, dataGroup, policy, wrappedKey.bytes(), 1)
             .withRoles(GrantRole.withDefaultRole(Roles.OPEN, defaultRole));
-    change.apply(namespace, impliedDefaults(state, policy));
+    change.apply(namespace, impliedDefaults(policy));
     ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) id);
   }
 
   /// Returns the defaults that depend on other settings or on the cluster.
-  private NamespaceSettings impliedDefaults(Overlay state, Namespace.Policy policy) {
+  private NamespaceSettings impliedDefaults(Namespace.Policy policy) {
     NamespaceSettings defaults =
         NamespaceSettings.of(NamespaceSetting.REPLICAS, policy.replicas())
             .with(NamespaceSetting.MIN_REPLICAS, policy.minReplicas());
-    if (!settings.get(NamespaceSetting.SITES).isUnconstrained()) {
-      defaults = defaults.with(NamespaceSetting.INLINE_THRESHOLD, 0);
-    }
-    return RestorePoints.isSupported(state)
+    return settings.get(NamespaceSetting.SITES).isUnconstrained()
         ? defaults
-        : defaults.with(NamespaceSetting.VERSIONS, 0);
+        : defaults.with(NamespaceSetting.INLINE_THRESHOLD, 0);
   }
 
   private User user(Overlay state) throws RejectedException {

@@ -12,7 +12,6 @@ import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.MinSitesRules;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
-import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -37,16 +36,13 @@ final class SettingsChange {
     this.liveness = liveness;
   }
 
-  /// @throws RejectedException if a value is out of range or needs a newer format level
+  /// @throws RejectedException if a value is out of range
   static SettingsChange of(Overlay state, NamespaceSettings changes, VoterLiveness liveness)
       throws RejectedException {
     try {
       changes.requireValid();
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
-    }
-    if (changes.find(NamespaceSetting.VERSIONS).orElse(0) > 0) {
-      RestorePoints.requireSupported(state);
     }
     return new SettingsChange(state, changes, liveness);
   }

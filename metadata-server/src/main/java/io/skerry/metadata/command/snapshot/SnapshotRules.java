@@ -141,7 +141,6 @@ final class SnapshotRules {
   /// Like [#requireCapacity], but ignores the limits on the size of history.
   static void requireSlot(StateReader state, Namespace namespace, int replaced)
       throws RejectedException {
-    RestorePoints.requireSupported(state);
     long snapshots = countOwn(state, namespace.id());
     if (snapshots - replaced >= MAX_SNAPSHOTS && Namespaces.isReplica(state, namespace.id())) {
       snapshots -= countCopied(state, namespace.id());

@@ -362,6 +362,7 @@ public final class ClusterHandlers implements BindableService {
     return UpgradeReply.newBuilder()
         .setFormatLevel(rows.formatLevel())
         .putAllSupported(status.heartbeats().formatLevels(rows.nodes()))
+        .putAllVersions(status.heartbeats().versions(rows.nodes()))
         .build();
   }
 

@@ -50,8 +50,6 @@ import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -362,9 +360,6 @@ public final class ContentCalls {
   }
 
   private static ChunkSalt salt(io.skerry.proto.rpc.NewChunk chunk) {
-    if (chunk.getSalt().isEmpty()) {
-      throw new RpcException(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
-    }
     return ChunkSalt.fromBytes(nonZero(chunk.getSalt(), ChunkSalt.BYTES, "salt"));
   }
 

@@ -19,7 +19,6 @@ import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,12 +45,8 @@ final class ReadCalls {
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
-
     Optional<Duration> staleness = staleness(request);
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
-    if (!request.getSaltedKeys()) {
-      throw new RpcException(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
-    }
     return inline.read(
         resolved.location().replica(), source -> openFile(request, resolved, staleness, source));
   }

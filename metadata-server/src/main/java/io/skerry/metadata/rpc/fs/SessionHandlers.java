@@ -112,7 +112,6 @@ public final class SessionHandlers implements BindableService {
     var _ = mutations.leases(replica).renew(applied.id());
 
     return OpenSessionReply.newBuilder()
-        .setSha256Digests(true)
         .setSession(applied.id())
         .setGroup(replica.group())
         .setLeaseMillis(mutations.leases(replica).leaseMillis())

@@ -146,7 +146,8 @@ public final class MembershipHandlers implements BindableService {
                 request.getMacVersion()),
             oneLine(request.getCorruption()),
             oneLine(String.join("; ", request.getFailedDisksList())),
-            formatLevel(request));
+            formatLevel(request),
+            oneLine(request.getVersion()));
     if (metadata) {
       HeartbeatReply reply = peers.reply(request, report);
       recordStatus(request, identity);
@@ -222,7 +223,7 @@ public final class MembershipHandlers implements BindableService {
     Optional<String> reason =
         FormatLevel.incompatibility(resolver.snapshot().formatLevel(), supported);
     if (reason.isPresent()) {
-      throw new RpcException(ErrorCode.ROLE_REFUSED, reason.get());
+      throw new RpcException(ErrorCode.INCOMPATIBLE_VERSION, reason.get());
     }
     return supported;
   }

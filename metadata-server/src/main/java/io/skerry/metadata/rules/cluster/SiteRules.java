@@ -7,8 +7,6 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +83,7 @@ public final class SiteRules {
               .formatted(policy.sites()));
     }
     if (!policy.asyncSites().isEmpty()) {
-      requireValidAsyncSites(state, policy);
+      requireValidAsyncSites(policy);
     }
     if (policy.minSites() > 1) {
       MinSitesRules.requireCompatible(policy);
@@ -97,13 +95,7 @@ public final class SiteRules {
     }
   }
 
-  private static void requireValidAsyncSites(Overlay state, Namespace.Policy policy)
-      throws RejectedException {
-    if (state.clusterIdentity().formatLevel() < FormatLevel.SYNC_JOBS) {
-      throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED,
-          "async-sites needs a newer format level: run skerry upgrade --finalize");
-    }
+  private static void requireValidAsyncSites(Namespace.Policy policy) throws RejectedException {
     if (policy.sites().isUnconstrained()) {
       throw invalid("async-sites requires a site constraint; set sites, or async-sites=none");
     }

@@ -13,7 +13,6 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -211,9 +210,7 @@ public final class FeedRecorder {
             counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
             batches.add(new Change.Put(writer.batch(last)));
             long previous = state.counter(Counter.Kind.FEED_TIMELINE, namespace);
-            if (timeline != 0
-                && timeline != previous
-                && state.clusterIdentity().formatLevel() >= FormatLevel.MIRRORS) {
+            if (timeline != 0 && timeline != previous) {
               counters.add(
                   new Change.Put(new Counter(Counter.Kind.FEED_TIMELINE, namespace, timeline)));
               batches.add(new Change.Put(new FeedTimeline(namespace, previous, previousLast)));

@@ -14,10 +14,7 @@ import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.state.Overlay;
-import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
@@ -29,21 +26,6 @@ import java.util.stream.Stream;
 /// lookups at once; its history rows are reclaimed in the background.
 public final class RestorePoints {
   private RestorePoints() {}
-
-  /// Returns whether the cluster's format level permits restore points. An older leader would
-  /// change rows without capturing them.
-  public static boolean isSupported(StateReader state) {
-    return state.clusterIdentity().formatLevel() >= FormatLevel.HISTORY;
-  }
-
-  /// Fails with NOT_SUPPORTED unless [#isSupported].
-  public static void requireSupported(StateReader state) throws RejectedException {
-    if (!isSupported(state)) {
-      throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED,
-          "Snapshots and file versions need a newer format level: run skerry upgrade --finalize");
-    }
-  }
 
   /// Returns the snapshot or file version with this generation.
   public static Optional<RestorePoint> find(StateReader state, int namespace, long generation) {

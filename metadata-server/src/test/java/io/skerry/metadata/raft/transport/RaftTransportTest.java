@@ -30,6 +30,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.wire.ErrorTrailer;
 import io.skerry.transport.auth.AuthorizationInterceptor;
 import io.skerry.transport.auth.TlsContexts;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.ByteArrayInputStream;
@@ -69,6 +70,7 @@ final class RaftTransportTest {
     transport = new RaftTransport(tls, "127.0.0.1:1", 6);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.server(tls))
             .addService(
                 ServerInterceptors.intercept(
@@ -262,6 +264,7 @@ final class RaftTransportTest {
       throws IOException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
+            .intercept(VersionCheck.INSTANCE)
             .sslContext(TlsContexts.client(caller))
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();

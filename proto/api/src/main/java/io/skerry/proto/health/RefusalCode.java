@@ -60,7 +60,7 @@ public enum RefusalCode implements DiagnosticCode {
       "Enlarge it or delete unrelated files, never files in the data directory."),
   FORMAT_INCOMPATIBLE(
       "An incompatible version of Skerry wrote the data.",
-      "See [Upgrade](../operations/upgrade.md)."),
+      "See [Compatibility](compatibility.md)."),
   METADATA_UNUSABLE(
       "This server's replica of a metadata group is corrupt, incomplete or belongs to another"
           + " group.",

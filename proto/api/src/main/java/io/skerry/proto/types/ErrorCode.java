@@ -59,6 +59,9 @@ public enum ErrorCode {
   TOKEN_REFUSED(42, "EACCES", Status.PERMISSION_DENIED, false, "Token refused"),
   WRONG_CLUSTER(43, "EINVAL", Status.FAILED_PRECONDITION, false, "Belongs to another cluster"),
   CLOCK_SKEW(44, "EIO", Status.FAILED_PRECONDITION, false, "Clock skew too large"),
+  /// The client and the server run versions of Skerry that cannot work together. The message names
+  /// both, and says which to upgrade.
+  INCOMPATIBLE_VERSION(67, "EIO", Status.FAILED_PRECONDITION, false, "Incompatible version"),
   OUT_OF_RANGE(45, "ERANGE", Status.INVALID_ARGUMENT, false, "Numerical result out of range"),
   TOO_BIG(46, "E2BIG", Status.INVALID_ARGUMENT, false, "Argument list too long"),
   QUOTA_EXCEEDED(47, "EDQUOT", Status.RESOURCE_EXHAUSTED, false, "Disk quota exceeded"),

@@ -8,34 +8,17 @@ import java.util.Optional;
 /// named after the feature, make it [#NEWEST], and use the feature only once `skerry upgrade
 /// --finalize` has raised the cluster to that level.
 public final class FormatLevel {
-  /// The formats of the first release.
+  /// The formats of Skerry 0.1.0.
   public static final int INITIAL = 1;
 
-  /// Snapshots and file versions.
-  public static final int HISTORY = 2;
-
-  /// Status reports of sync jobs.
-  public static final int SYNC_JOBS = 3;
-
-  /// Records of deleted namespaces, users and user groups.
-  public static final int DELETION = 3;
-
-  /// Mirror links and change feed timelines.
-  public static final int MIRRORS = 3;
-
   /// The highest level of this version.
-  public static final int NEWEST = SYNC_JOBS;
+  public static final int NEWEST = INITIAL;
 
   /// A level without features, for testing upgrades. No release will use this number.
   public static final int SYNTHETIC = 1_000;
 
   /// For tests only: a server supports [#SYNTHETIC] if this environment variable is `true`.
   public static final String SYNTHETIC_VARIABLE = "SKERRY_TEST_SYNTHETIC_FORMAT_LEVEL";
-
-  /// The error message if a client and a cluster derive chunk keys or digests differently.
-  public static final String INCOMPATIBLE_CLIENT =
-      "the client and the cluster run incompatible versions of Skerry; install the same version on"
-          + " both";
 
   private FormatLevel() {}
 
@@ -46,14 +29,9 @@ public final class FormatLevel {
 
   /// Returns why a server cannot be a member of a cluster, or empty if it can.
   ///
-  /// @param clusterLevel the level of the cluster; 0 if it reported none
-  /// @param serverLevel the highest level that the server supports; 0 if it reported none
+  /// @param clusterLevel the level of the cluster
+  /// @param serverLevel the highest level that the server supports
   public static Optional<String> incompatibility(int clusterLevel, int serverLevel) {
-    if (clusterLevel < INITIAL || serverLevel < INITIAL) {
-      return Optional.of(
-          "%s runs an incompatible pre-release build of Skerry; use the same version on all servers"
-              .formatted(serverLevel < INITIAL ? "this server" : "the cluster"));
-    }
     if (serverLevel < clusterLevel) {
       return Optional.of(
           "the cluster has format level %d and this server supports %d: install a newer version"
@@ -67,7 +45,7 @@ public final class FormatLevel {
   /// @param subject the file or directory, as the subject of the sentence
   public static String incompatibleData(String subject) {
     return subject
-        + " was written by an incompatible version of Skerry and was left unchanged;"
-        + " use that version to copy the files out, then import them into a new cluster";
+        + " was written by an incompatible version of Skerry and was left unchanged; use that"
+        + " version, and if it is a pre-release build, copy the files into a new cluster";
   }
 }

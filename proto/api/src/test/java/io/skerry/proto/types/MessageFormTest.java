@@ -58,8 +58,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Compares every protobuf method, field and enum value with a sorted golden file, so that wire and
-/// disk format changes show up in review. `-Dskerry.updateGolden=true` regenerates the file.
+/// Compares every protobuf method, field, enum value and error code with a sorted golden file, so
+/// that wire and disk format changes show up in review. `-Dskerry.updateGolden=true` regenerates
+/// the file. `ReleasedFormatsTest` then fails if a line of a release is gone.
 final class MessageFormTest {
   private static final Path SOURCES = Path.of("src/main/protobuf");
   private static final Path GOLDEN = Path.of("src/test/resources/messages.txt");
@@ -124,6 +125,9 @@ final class MessageFormTest {
       file.getMessageTypes().forEach(message -> add(message, actual));
       file.getEnumTypes().forEach(type -> add(type, actual));
     }
+    for (ErrorCode code : ErrorCode.values()) {
+      actual.add("ErrorCode " + code.number() + ':' + code);
+    }
     Collections.sort(actual);
     if (Boolean.getBoolean("skerry.updateGolden")) {
       Files.write(GOLDEN, actual);
@@ -172,8 +176,8 @@ final class MessageFormTest {
 
   private static String type(FieldDescriptor field) {
     return switch (field.getType()) {
-      case MESSAGE -> field.getMessageType().getName();
-      case ENUM -> field.getEnumType().getName();
+      case MESSAGE -> field.getMessageType().getFullName();
+      case ENUM -> field.getEnumType().getFullName();
       default -> field.getType().name().toLowerCase(Locale.ROOT);
     };
   }

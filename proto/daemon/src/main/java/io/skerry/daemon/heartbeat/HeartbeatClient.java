@@ -36,6 +36,7 @@ public final class HeartbeatClient implements AutoCloseable {
   private static final Set<ErrorCode> PERMANENT_ERRORS =
       Set.of(
           ErrorCode.WRONG_CLUSTER,
+          ErrorCode.INCOMPATIBLE_VERSION,
           ErrorCode.CLOCK_SKEW,
           ErrorCode.ROLE_REFUSED,
           ErrorCode.NODE_REMOVED,
@@ -201,7 +202,7 @@ public final class HeartbeatClient implements AutoCloseable {
     Optional<String> incompatible =
         FormatLevel.incompatibility(response.getFormatLevel(), FormatLevel.supported());
     if (incompatible.isPresent()) {
-      throw ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, incompatible.get());
+      throw ErrorTrailer.exception(ErrorCode.INCOMPATIBLE_VERSION, incompatible.get());
     }
     handler.validate(response);
     servers.update(response.getServers());

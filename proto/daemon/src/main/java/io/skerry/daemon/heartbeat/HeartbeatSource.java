@@ -5,6 +5,7 @@ import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import io.skerry.proto.wire.WireEnum;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -33,6 +34,7 @@ public final class HeartbeatSource {
   public HeartbeatRequest.Builder newRequest() {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.supported())
+        .setVersion(Release.version())
         .setInstanceId(process)
         .setCluster(profile.cluster())
         .setName(profile.name())

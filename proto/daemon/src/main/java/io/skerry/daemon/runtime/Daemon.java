@@ -3,6 +3,7 @@ package io.skerry.daemon.runtime;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import io.skerry.proto.types.Role;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -54,7 +55,10 @@ public final class Daemon {
       halt(2, "usage: skerry server " + role.label() + " --config FILE");
     }
     prepareProcess();
-    LOG.atInfo().addKeyValue("formatLevel", FormatLevel.supported()).log("starting");
+    LOG.atInfo()
+        .addKeyValue("version", Release.version())
+        .addKeyValue("formatLevel", FormatLevel.supported())
+        .log("starting");
     try {
       starter.start(Path.of(arguments[1]));
     } catch (StartRefusedException | IllegalArgumentException e) {

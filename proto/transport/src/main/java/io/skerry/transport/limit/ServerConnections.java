@@ -10,6 +10,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.net.Sockets;
+import io.skerry.transport.net.VersionCheck;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,8 +63,8 @@ public final class ServerConnections {
     this.callExecutor = callExecutor;
   }
 
-  /// Builds a server with accounting as its outermost interceptor. Compressed requests are
-  /// rejected, because their size is unknown.
+  /// Builds a server with accounting as its outermost interceptor, followed by the version check.
+  /// Compressed requests are rejected, because their size is unknown.
   ///
   /// @param builder its channels must pass their connections to [#accept]
   public Server build(NettyServerBuilder builder) {
@@ -72,6 +73,7 @@ public final class ServerConnections {
         .decompressorRegistry(
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, /* advertised= */ false))
         .addStreamTracerFactory(accounting)
+        .intercept(VersionCheck.INSTANCE)
         .intercept(accounting)
         .build();
   }

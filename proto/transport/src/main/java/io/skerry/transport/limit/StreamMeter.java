@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.wire.ErrorTrailer;
+import io.skerry.transport.net.ProtocolVersion;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -103,6 +104,7 @@ final class StreamMeter extends Http2FrameListenerDecorator {
         .add("content-type", "application/grpc")
         .addInt("grpc-status", ErrorTrailer.status(ErrorCode.BUSY).value())
         .add("grpc-message", reason)
+        .add(ProtocolVersion.HEADER.name(), ProtocolVersion.CURRENT.text())
         .add(ErrorTrailer.NAME, ErrorTrailer.encode(ErrorCode.BUSY, reason));
   }
 

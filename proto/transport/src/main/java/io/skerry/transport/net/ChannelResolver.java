@@ -9,7 +9,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// Creates channel builders with Skerry's name resolution (ADR 0023). Thread-safe.
+/// Creates channel builders with Skerry's name resolution (ADR 0023) and version check.
+/// Thread-safe.
 public final class ChannelResolver {
   /// System property that routes cluster traffic through the JVM's HTTPS proxy. Off by default,
   /// because that proxy is usually meant for the Internet.
@@ -31,6 +32,7 @@ public final class ChannelResolver {
   public static NettyChannelBuilder builderFor(String address, String serverName) {
     return builderFor(HostPort.parse(address), serverName, DNS_CACHE)
         .overrideAuthority(serverName)
+        .intercept(VersionCheck.INSTANCE)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
   }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /// Shows the status of a rolling upgrade, or finalizes it.
 @Command(
     name = "upgrade",
-    header = "Show the status of a rolling upgrade, or finalize it.",
+    header = "Show the version of each server, or finalize an upgrade.",
     description = {
       "Upgrade servers one at a time. You can roll back until the upgrade is finalized.",
       "Finalizing enables the new version's features and locks out older versions."
@@ -34,11 +34,15 @@ public final class UpgradeCommand extends AdminCommand {
       terminal().json(status);
       return;
     }
-    Table table = new Table("SERVER", "SUPPORTS");
+    Table table = new Table("SERVER", "VERSION", "SUPPORTS");
     status
         .supported()
         .forEach(
-            (server, level) -> table.row(server, level == 0 ? "no response" : "level " + level));
+            (server, level) ->
+                table.row(
+                    server,
+                    status.versions().getOrDefault(server, "-"),
+                    level == 0 ? "no response" : "level " + level));
     table.print(terminal());
     printLine("The cluster has format level " + status.formatLevel() + ". " + nextStep(status));
   }

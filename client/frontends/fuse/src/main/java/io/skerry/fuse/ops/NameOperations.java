@@ -25,7 +25,7 @@ final class NameOperations {
   private static final int RENAME_WHITEOUT = 4;
   private static final int UMASK = 0777;
 
-  /// The kernel's limit. Older servers accepted one byte more.
+  /// The kernel's limit.
   private static final int MAX_LINK_TARGET_BYTES = 4_095;
 
   private final RequestContext context;

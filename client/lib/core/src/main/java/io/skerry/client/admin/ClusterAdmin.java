@@ -346,7 +346,7 @@ public interface ClusterAdmin {
   ///   a day old
   String renewCertificate() throws SkerryException;
 
-  /// Returns the format levels of the cluster and its servers.
+  /// Returns the format levels of the cluster and its servers, and the version of each server.
   UpgradeStatus upgradeStatus() throws SkerryException;
 
   /// Irreversibly raises the cluster to the newest format level, which excludes older server

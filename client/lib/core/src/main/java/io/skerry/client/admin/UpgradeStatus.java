@@ -10,9 +10,12 @@ import java.util.TreeMap;
 /// @param formatLevel the cluster's format level, which every server must support
 /// @param supported highest level supported by each server, keyed by `ROLE/NAME`; 0 if it does not
 ///   respond
-public record UpgradeStatus(int formatLevel, Map<String, Integer> supported) {
+/// @param versions the release of each server that responds, such as `0.1.0`, keyed in the same way
+public record UpgradeStatus(
+    int formatLevel, Map<String, Integer> supported, Map<String, String> versions) {
   public UpgradeStatus {
     supported = Collections.unmodifiableMap(new TreeMap<>(supported));
+    versions = Collections.unmodifiableMap(new TreeMap<>(versions));
   }
 
   /// Returns the highest level that any server supports.

@@ -40,8 +40,6 @@ public final class FakeSessions extends SessionServiceImplBase {
   private volatile int lastExpiredId;
   private volatile ServerList servers = ServerList.getDefaultInstance();
 
-  private volatile boolean preRelease;
-
   public FakeSessions(int leaseMillis) {
     this.leaseMillis = leaseMillis;
   }
@@ -49,10 +47,6 @@ public final class FakeSessions extends SessionServiceImplBase {
   /// Sets the server list returned when a session is opened.
   public void advertise(ServerList all) {
     servers = all;
-  }
-
-  public void simulatePreReleaseServer() {
-    preRelease = true;
   }
 
   public int opened() {
@@ -151,7 +145,6 @@ public final class FakeSessions extends SessionServiceImplBase {
   public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> response) {
     response.onNext(
         OpenSessionReply.newBuilder()
-            .setSha256Digests(!preRelease)
             .setSession(opened.incrementAndGet())
             .setGroup(1)
             .setLeaseMillis(leaseMillis)

@@ -160,14 +160,6 @@ final class ContentTest {
   }
 
   @Test
-  void nothingIsCommittedToAServerThatIgnoresSalts() {
-    cluster.sessions().simulatePreReleaseServer();
-    SkerryException refusal = assertThrows(SkerryException.class, () -> roundTrip(100));
-    assertTrue(refusal.toString().contains("incompatible versions"), refusal::toString);
-    assertEquals(List.of(), files.commits());
-  }
-
-  @Test
   void p1StreamedChunkIsRetriedWithNewId() throws Exception {
     byte[] content = bytes(1_900_000);
     files.useStreamedChunks();

@@ -64,7 +64,7 @@ public record LocalLayout(Path dir, Runnable onChange) {
   public static final String GROWING = "growing";
 
   /// The version of the directory layout and the servers' data. The earliest builds wrote none.
-  private static final String FORMAT = "v2";
+  private static final String FORMAT = "v3";
 
   /// Generates the keys, certificates and configuration of the first metadata servers.
   public interface Initializer {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// both sides, so the process may end at any time. Memory use does not depend on the number of
 /// files.
 public final class SnapshotReplicator implements Closeable {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   private final MirrorSide source;
   private final MirrorSide target;

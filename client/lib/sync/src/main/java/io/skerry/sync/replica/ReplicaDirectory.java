@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.PrivateFiles;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 /// The key file holds a format line, the store key encrypted with the application's key, and a
 /// SHA-256 hash of both that distinguishes damage from a wrong key.
 final class ReplicaDirectory implements Closeable {
-  private static final byte[] FORMAT = "skerry-replica 1\n".getBytes(UTF_8);
+  private static final byte[] FORMAT = "skerry-replica 2\n".getBytes(UTF_8);
   private static final String LOCK = "replica.lock";
   private static final String KEY = "replica.key";
   private static final String STORE = "store.db";
@@ -128,7 +129,7 @@ final class ReplicaDirectory implements Closeable {
       throw new ReplicaDamagedException(path.resolve(KEY) + " is corrupt");
     }
     if (!Arrays.equals(FORMAT, Arrays.copyOf(file, FORMAT.length))) {
-      throw new IOException(path + ": this version of Skerry cannot read the replica's format");
+      throw new IOException(FormatLevel.incompatibleData(path.toString()));
     }
     try {
       storeKey = wrapper.decrypt(FORMAT, Arrays.copyOfRange(file, FORMAT.length, end));

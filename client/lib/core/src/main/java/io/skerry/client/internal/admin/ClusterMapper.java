@@ -218,6 +218,7 @@ final class ClusterMapper {
   }
 
   static UpgradeStatus upgrade(UpgradeReply reply) {
-    return new UpgradeStatus(reply.getFormatLevel(), reply.getSupportedMap());
+    return new UpgradeStatus(
+        reply.getFormatLevel(), reply.getSupportedMap(), reply.getVersionsMap());
   }
 }

@@ -385,7 +385,7 @@ public final class ContentCalls {
 
   /// Returns a request for the first extents of a file.
   public OpenFileRequest.Builder openRequest(FileRef file) {
-    return OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).setSite(site);
+    return OpenFileRequest.newBuilder().setFile(file).setSite(site);
   }
 
   private OpenFileRequest.Builder request(FileRef file, ExtentPageRequest pageRequest) {

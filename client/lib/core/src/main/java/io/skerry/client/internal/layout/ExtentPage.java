@@ -20,7 +20,6 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +106,7 @@ public record ExtentPage(
               extent.getChunkLength(),
               located,
               key,
-              salt(path, extent),
+              ChunkSalt.fromBytes(extent.getSalt().toByteArray()),
               reply.getBlockBytes()));
       end = Math.max(end, extent.getOffset() + extent.getLength());
     }
@@ -122,13 +121,6 @@ public record ExtentPage(
         inOrder,
         reply.getChunksProof(),
         reply.getLayoutVersion());
-  }
-
-  private static ChunkSalt salt(RemotePath path, Extent extent) throws SkerryException {
-    if (extent.getSalt().size() != ChunkSalt.BYTES) {
-      throw path.failure(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
-    }
-    return ChunkSalt.fromBytes(extent.getSalt().toByteArray());
   }
 
   private static Map<ChunkId, LocatedChunk> locateChunks(OpenFileReply reply) {

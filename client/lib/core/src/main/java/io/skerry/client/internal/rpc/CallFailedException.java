@@ -63,7 +63,13 @@ public final class CallFailedException extends Exception {
           NAME_TOO_LONG,
           SYMBOLIC_LINK_LOOP ->
           code.text();
-      case UNAVAILABLE, OUTCOME_UNKNOWN, UNAUTHENTICATED, SUSPENDED, CROSS_NAMESPACE, MOVED ->
+      case UNAVAILABLE,
+          INCOMPATIBLE_VERSION,
+          OUTCOME_UNKNOWN,
+          UNAUTHENTICATED,
+          SUSPENDED,
+          CROSS_NAMESPACE,
+          MOVED ->
           reason;
       case PERMISSION_DENIED, NOT_PERMITTED, READ_ONLY, STALE -> code.text() + ": " + reason;
       default -> code.text() + " (" + reason + ')';

@@ -18,7 +18,6 @@ import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.transport.auth.Impersonation;
 import java.time.Duration;
 import java.util.List;
@@ -337,10 +336,6 @@ public final class Sessions implements AutoCloseable {
       OpenSessionReply reply =
           router.query(
               scope, SessionServiceGrpc.getOpenSessionMethod(), openRequest(scope), deadline);
-      if (!reply.getSha256Digests()) {
-        throw new CallFailedException(
-            ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT, /* mayHaveRun= */ false);
-      }
       router.updateServers(reply.getServers());
       Session opened = new Session(scope, reply, requestedAt, SuspendAwareClock::nanos);
       live.put(scope, opened);

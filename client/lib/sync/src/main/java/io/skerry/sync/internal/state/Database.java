@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.state;
 
+import io.skerry.proto.types.FormatLevel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,13 +80,7 @@ public final class Database implements Closeable {
   private void initialize(int format, List<String> schema) throws IOException {
     long found = number("PRAGMA user_version");
     if (found != 0 && found != format) {
-      throw new IOException(
-          name
-              + " was written by an incompatible build (format "
-              + found
-              + ", expected "
-              + format
-              + ")");
+      throw new IOException(FormatLevel.incompatibleData(name));
     }
     if (found == 0) {
       execute("PRAGMA auto_vacuum = INCREMENTAL");

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Losing the state loses no files: the next pass forms the union of both sides.
 public final class SyncState implements Closeable {
-  private static final int FORMAT = 3;
+  private static final int FORMAT = 4;
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE base (parent, name, file, conflict, value, PRIMARY KEY (parent, name))"
@@ -96,7 +96,7 @@ public final class SyncState implements Closeable {
 
   /// Opens or creates the state. A damaged file is renamed to `NAME.damaged` and replaced.
   ///
-  /// @throws IOException if the file is inaccessible or was written by an incompatible build
+  /// @throws IOException if the file is inaccessible or was written by an incompatible version
   public static SyncState open(Path file, RecordCipher cipher) throws IOException {
     return new SyncState(Optional.of(file), cipher);
   }
