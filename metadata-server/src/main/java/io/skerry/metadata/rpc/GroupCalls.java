@@ -200,18 +200,20 @@ public final class GroupCalls {
 
   private static <R> CompletableFuture<R> readAsync(
       GroupReplica replica, Query<R> query, Executor threads) {
-    // A call that has timed out holds no permit, so its query must not keep the pool busy.
+    Query<R> timely = unlessAbandoned(replica, query);
+    return replica.linearizableView().thenApplyAsync(view -> execute(view, timely), threads);
+  }
+
+  /// A call that has timed out holds no permit, and is retried. If its query still ran, the queue
+  /// would grow until no caller received a response in time.
+  private static <R> Query<R> unlessAbandoned(GroupReplica replica, Query<R> query) {
     Deadline deadline = Deadline.after(timeoutMillis(), TimeUnit.MILLISECONDS);
-    Query<R> unlessAbandoned =
-        view -> {
-          if (deadline.isExpired()) {
-            throw timeout(replica);
-          }
-          return query.execute(view);
-        };
-    return replica
-        .linearizableView()
-        .thenApplyAsync(view -> execute(view, unlessAbandoned), threads);
+    return view -> {
+      if (deadline.isExpired()) {
+        throw timeout(replica);
+      }
+      return query.execute(view);
+    };
   }
 
   private static Executor own(Function<String, Executor> pool) {
@@ -228,8 +230,9 @@ public final class GroupCalls {
     if (!BlockingPolicy.mayBlock()) {
       return execute(replica.appliedView(), query);
     }
+    Query<R> timely = unlessAbandoned(replica, query);
     CompletableFuture<R> response =
-        CompletableFuture.supplyAsync(() -> execute(replica.appliedView(), query), own(readers));
+        CompletableFuture.supplyAsync(() -> execute(replica.appliedView(), timely), own(readers));
     return await(response, replica);
   }
 

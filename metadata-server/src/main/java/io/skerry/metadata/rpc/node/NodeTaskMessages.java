@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.node;
 
+import java.util.concurrent.Semaphore;
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
@@ -47,6 +48,11 @@ final class NodeTaskMessages {
   private final String cluster;
   private final AntiEntropyGroups antiEntropy;
   private final Map<Integer, NodeTasks> tasks = new ConcurrentHashMap<>();
+
+  /// Selecting a node's deletions reads thousands of rows. If hundreds of nodes queued for that,
+  /// all their heartbeats would time out. A node that gets no permit asks again in a second.
+  private final Semaphore deleteSelections =
+      new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2));
 
   /// @param cluster the cluster name in the nodes' certificates
   NodeTaskMessages(
@@ -96,10 +102,17 @@ final class NodeTaskMessages {
   }
 
   private List<Garbage> deletes(NodeTasks groupTasks, View view, GroupReplica replica, int node) {
-    long now = mutations.nowMillis();
-    return antiEntropy.group(replica.group()).filter(AntiEntropy::isBehind).isPresent()
-        ? groupTasks.deletesOfDeadChunks(view, node, now, replica.openFiles()::isChunkLeased)
-        : groupTasks.deletes(view, node, now, replica.openFiles()::isChunkLeased);
+    if (!deleteSelections.tryAcquire()) {
+      return List.of();
+    }
+    try {
+      long now = mutations.nowMillis();
+      return antiEntropy.group(replica.group()).filter(AntiEntropy::isBehind).isPresent()
+          ? groupTasks.deletesOfDeadChunks(view, node, now, replica.openFiles()::isChunkLeased)
+          : groupTasks.deletes(view, node, now, replica.openFiles()::isChunkLeased);
+    } finally {
+      deleteSelections.release();
+    }
   }
 
   private FetchTask task(NodeTasks.Fetch fetch, Node node, RootGroupSnapshot rows) {
