@@ -7,14 +7,19 @@ from comparison.markdown import number, table
 WORKLOADS = {"write", "read", "create-chunk", "stat"}
 
 # Assumptions.
-NODES = 100
+NODES = 500
 FILES = 10**9
 FILE_BYTES = 10**6
 REPLICAS = 3
 CORES = 16
 NETWORK_BYTES_PER_SECOND = 25e9 / 8
 DISK_BYTES_PER_SECOND = 4e9
-METADATA_BYTES_PER_FILE = 400  # 20,000 one-chunk files took 335 bytes each in SST files; larger IDs take more
+
+# Measured by testkit/checks/large-cluster; see "A large cluster" in docs/benchmarks.md.
+METADATA_BYTES_PER_FILE = 291
+IDLE_LEADER_CORES_PER_NODE = 0.21 / 500
+MOVED_REPLICAS_PER_SECOND = 1500
+RACK_NODES = 12
 
 # Limits of the implementation; see docs/limitations.md.
 INLINE_BYTES_PER_GROUP = 16 * 2**30
@@ -70,7 +75,12 @@ def section(rounds):
            f"{rough(FILES * REPLICAS / NODES / 1e6)} million chunks. Filling its link with large files takes "
            f"{rough(NETWORK_BYTES_PER_SECOND * cost('write', 'storage') / REPLICAS)} cores for writes and "
            f"{rough(NETWORK_BYTES_PER_SECOND * cost('read', 'storage'))} for reads. Every metadata server stores all "
-           f"metadata: {rough(FILES * METADATA_BYTES_PER_FILE / 1e9)} GB at an assumed {METADATA_BYTES_PER_FILE} bytes "
+           f"metadata: {rough(FILES * METADATA_BYTES_PER_FILE / 1e9)} GB at the measured {METADATA_BYTES_PER_FILE} bytes "
            f"per file. The leader has CPU for {rough(CORES / cost('stat', 'leader'))} stats/s. One metadata group "
            f"tracks {OPEN_FILES_PER_GROUP:,} open files by default, and stores only the first "
            f"{rough(INLINE_BYTES_PER_GROUP / 4096 / 1e6)} million 4 KiB files inline.")
+    rebuild_hours = FILES * REPLICAS / NODES / MOVED_REPLICAS_PER_SECOND / 3600
+    yield (f"Heartbeats take {rough(NODES * IDLE_LEADER_CORES_PER_NODE)} cores of the leader. Repair is limited by the "
+           f"number of chunks before their size: at the {MOVED_REPLICAS_PER_SECOND:,} replicas/s that a leader "
+           f"scheduled on two shared cores, rebuilding one node takes {rough(rebuild_hours)} hours, and a rack of "
+           f"{RACK_NODES} takes {rough(RACK_NODES * rebuild_hours)}.")

@@ -256,15 +256,19 @@ final class LargeCluster {
       leader.destroyForcibly();
       load.writes().arm(killedAt + Duration.ofMillis(100).toNanos());
       Set<SimulatedNode> interrupted = new HashSet<>();
+      double allServingAfter = 0;
       while (secondsSince(killedAt) < 30) {
-        fleet.running().stream().filter(it -> it.serving().isEmpty()).forEach(interrupted::add);
+        var stopped = fleet.running().stream().filter(it -> it.serving().isEmpty()).toList();
+        interrupted.addAll(stopped);
+        allServingAfter = stopped.isEmpty() ? allServingAfter : secondsSince(killedAt);
         Thread.sleep(Duration.ofMillis(100));
       }
       if (load.errors() > 0 || !load.writes().succeeded()) {
         throw new IllegalStateException(load.errors() + " requests failed, or none succeeded");
       }
-      return "writes resumed after %.1f s; %d storage nodes stopped serving"
-          .formatted(load.writes().millisSince(killedAt) / 1e3, interrupted.size());
+      return "writes resumed after %.1f s; %d storage nodes stopped serving, the last until %.1f s"
+          .formatted(
+              load.writes().millisSince(killedAt) / 1e3, interrupted.size(), allServingAfter);
     }
   }
 

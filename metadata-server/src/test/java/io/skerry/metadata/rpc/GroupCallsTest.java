@@ -6,7 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Context;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.GroupSettings;
+import io.skerry.metadata.raft.TestPki;
+import io.skerry.metadata.raft.TestPorts;
+import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.proto.types.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.skerry.metadata.group.LocalGroups;import io.skerry.metadata.group.SessionLeases;import io.skerry.metadata.raft.GroupSettings;import io.skerry.metadata.raft.TestPki;import io.skerry.metadata.raft.TestPorts;import io.skerry.metadata.raft.transport.RaftTransport;import io.skerry.proto.types.Role;
 
 final class GroupCallsTest {
   private static final String CLUSTER = "skerry-test";

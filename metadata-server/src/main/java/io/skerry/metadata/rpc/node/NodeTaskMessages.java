@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.node;
 
-import java.util.concurrent.Semaphore;
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
@@ -34,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 /// Builds the tasks that a data group's leader sends to storage nodes: delete chunks, fetch
