@@ -147,7 +147,7 @@ class Soak:
             process = Path(f"/proc/{machine.process.pid}")
             histogram = run(JAVA_BIN / "jcmd", process.name, "GC.class_histogram")
             Path(f"heap-{machine}-{len(self.recoveries)}").write_text(histogram)
-            heap = sum(int(size) for size, name in re.findall(r"\d+: +\d+ +(\d+) +(\S+)", histogram) if "Filler" not in name)
+            heap = sum(map(int, re.findall(r"\d+: +\d+ +(\d+) +(?!.*Filler)\S", histogram)))
             resident = int(re.search(r"RssAnon:\s*(\d+)", (process / "status").read_text())[1])
             descriptors = len(run("find", process / "fd", "-mindepth", "1", "!", "-lname", "*.sst", accept="").split())
             values = heap >> 20, resident >> 10, len(os.listdir(process / "task")), descriptors
@@ -164,10 +164,10 @@ class Soak:
                 columns.append(f"{resource} {' '.join(map(str, values))}")
                 if len(values) >= MIN_SAMPLES and statistics.median(values[-3:]) > max(values[:3]) * factor + amount:
                     grown.append(f"{resource} of {machine}")
-            print(f"{machine}: {'; '.join(columns)}{'' if len(values) >= MIN_SAMPLES else ' (too few samples to judge)'}")
+            print(f"{machine}: {'; '.join(columns)}{' (too few to judge)' if len(values) < MIN_SAMPLES else ''}")
         require(not grown, f"resources have grown: {', '.join(grown)}")
 
-    def undo_a_write(self):
+    def lose_a_file(self):
         ((name, _),) = next(it.states for it in self.users.team.files.values() if len(it.states) == 1)
         print(f"sabotage: deleting {name}")
         self.site.admin("rm", name)
@@ -182,7 +182,7 @@ class Soak:
         site.await_health()
         with self.users.paused():
             if sabotage:
-                self.undo_a_write()
+                self.lose_a_file()
             self.compare_everything()
             site.admin.once("fsck")
             site.admin.once("fsck", "--data")

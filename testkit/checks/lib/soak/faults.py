@@ -65,9 +65,11 @@ def rot(machine, rng):
     for path in sorted(machine.disk.directory.rglob("*.sst")):
         with contextlib.suppress(FileNotFoundError), open(path, "r+b", buffering=0) as file:
             size = os.fstat(file.fileno()).st_size
-            if size and (path.parent.name == "open" or b"external_sst" in os.pread(file.fileno(), 4096, max(0, size - 4096))):
+            footer = os.pread(file.fileno(), 4096, max(0, size - 4096))
+            if size and (path.parent.name == "open" or b"external_sst" in footer):
                 for offset in (rng.randrange(size) for _ in range(1 + size // 20_000_000)):
-                    os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, offset)[0] ^ 1 << rng.randrange(8)]), offset)
+                    (byte,) = os.pread(file.fileno(), 1, offset)
+                    os.pwrite(file.fileno(), bytes([byte ^ 1 << rng.randrange(8)]), offset)
     yield
 
 
@@ -127,7 +129,8 @@ class Schedule:
             kind = pause if kind == rot and operation == site.lose_storage_node else kind
             machines = [it for it in machines if kind != move_clock or it != site.store]
             if machine := self.victim(machines, taken, self.sparing and kind in RESTARTING):
-                faults.append((kind.__name__, machine, functools.partial(kind, machine, random.Random(self.rng.random()))))
+                rng = random.Random(self.rng.random())
+                faults.append((kind.__name__, machine, functools.partial(kind, machine, rng)))
 
         disks = [cut_power, fill_disk, hang_disk]
         add(self.draw("metadata", [*COMMON, *disks, cut_link]), site.metadata)

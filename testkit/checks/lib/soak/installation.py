@@ -167,9 +167,6 @@ class Installation:
     def await_health(self):
         retry(lambda: self.is_healthy() or require(False, self.admin.once("health")))
 
-    def await_active(self, server, pattern):
-        retry(lambda: require(re.search(pattern, it := self.admin.once("explain", server.name)), it))
-
     # An operator's changes. They overlap with faults, so each command is repeated until it succeeds.
 
     def rotate_namespace_key(self, namespace):
@@ -186,8 +183,8 @@ class Installation:
     def rotate(self, option):
         """Ends the overlap of the previous rotation, and begins the next."""
         if option in self.rotations:
-            self.admin("key", "retire", option, accept="no .*rotation")
-        self.admin("key", "rotate", option, accept="in progress")
+            self.admin("key", "retire", option)
+        self.admin("key", "rotate", option, accept="in progress|already being rotated")
         self.rotations.add(option)
         for user in self.admin, *self.users.values():
             user("whoami")
@@ -214,6 +211,6 @@ class Installation:
 
     def replace_metadata_server(self, server):
         self.metadata.append(added := self.add_server("metadata"))
-        self.await_active(added, "votes in all")
+        retry(lambda: require("joining" not in (it := self.admin.once("explain", added.name)), it))
         server.may_exit = True
         self.remove(self.metadata, server)

@@ -164,7 +164,8 @@ class Files:
             reader, file = rng.choice(self.interfaces), self.files[key]
             file.verify(lambda name: reader("read", name), reader)
             if len(file.states) == 1:
-                self.change(rng, writer, key, "delete" if is_full and rng.random() < 0.2 else rng.choice(writer.operations))
+                operation = "delete" if is_full and rng.random() < 0.2 else rng.choice(writer.operations)
+                self.change(rng, writer, key, operation)
         finally:
             self.busy.remove(key)
 
@@ -226,7 +227,7 @@ class Files:
 
 
 class Journal:
-    """One file to which all users append. Each record must be there once, or at most once if it was not acknowledged."""
+    """One file to which all users append. It must hold each acknowledged record, and no record twice."""
 
     PATH, RECORD_BYTES = "/team/work/journal", 16
 
@@ -332,7 +333,12 @@ class Notes:
             self.required.discard(removed := describe(draft.read_bytes()))
             log.info("%s: removed %s", laptop, removed)
         log.info("%s: %s %s (%s), %s", laptop, operation, path.name, new.name, describe(data))
-        subprocess.run(["sync", "--file-system", folder], check=True)
+        for directory in folder, path.parent, new.parent:
+            descriptor = os.open(directory, os.O_RDONLY)
+            try:
+                os.fsync(descriptor)
+            finally:
+                os.close(descriptor)
 
     def expectation(self):
         """Fails while the laptops differ."""
@@ -340,14 +346,14 @@ class Notes:
             first, second = (read_tree(laptop.disk.directory / "notes") for laptop in self.laptops)
         except OSError as error:
             raise Failure(error) from None
-        require(first == second, f"the laptops differ in {sorted({name for name, _ in first.items() ^ second.items()})}")
+        require(first == second, f"the laptops differ in {sorted(dict(first.items() ^ second.items()))}")
         found = set(map(describe, first.values()))
         require(self.required <= found <= self.written,
                 f"the laptops have lost {self.required - found}, and have the unknown {found - self.written}")
 
         def compare(tree, where):
             notes = {name.removeprefix(self.ROOT): it for name, it in tree.items() if name.startswith(self.ROOT)}
-            different = sorted({name for name, _ in notes.items() ^ first.items()})
+            different = sorted(dict(notes.items() ^ first.items()))
             require(not different, f"{where} differs from the laptops in {different[:10]}")
 
         return compare
