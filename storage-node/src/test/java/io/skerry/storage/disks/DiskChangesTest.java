@@ -317,6 +317,7 @@ final class DiskChangesTest {
       var busy = assertThrows(ChunkRefusedException.class, () -> store.delete(key(0)).join());
       assertEquals(ErrorCode.BUSY, busy.code());
     }
+    until(() -> !store.isDuplicated(key(0)));
     assertStoredOnce();
   }
 
