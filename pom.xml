@@ -6,7 +6,7 @@
 
   <groupId>io.skerry</groupId>
   <artifactId>skerry</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Skerry</name>
@@ -35,7 +35,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The compiler and the tests always run on JDK 25; proto and client/lib/core lower the release to 17. -->
     <maven.compiler.release>25</maven.compiler.release>

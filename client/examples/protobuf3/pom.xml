@@ -29,7 +29,7 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.1.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.skerry</groupId>
     <artifactId>skerry-maven</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>skerry-bom</artifactId>
