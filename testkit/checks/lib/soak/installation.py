@@ -187,7 +187,7 @@ class Installation:
         self.admin("key", "rotate", option, accept="in progress|already being rotated")
         self.rotations.add(option)
         for user in self.admin, *self.users.values():
-            user("whoami")
+            user("ls", "/")
 
     def transcode(self, scheme):
         self.admin("namespace", "set", "team", f"erasure-coding={scheme}")

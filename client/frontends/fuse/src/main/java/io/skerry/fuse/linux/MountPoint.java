@@ -51,6 +51,7 @@ public record MountPoint(Path dir) {
   private static final MethodHandle GETXATTR =
       Libc.function("getxattr", JAVA_LONG, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG);
   private static final MethodHandle GETEUID = Libc.function("geteuid", JAVA_INT);
+  private static final MethodHandle GETEGID = Libc.function("getegid", JAVA_INT);
 
   /// Mounts the file system and returns its FUSE device.
   ///
@@ -64,8 +65,12 @@ public record MountPoint(Path dir) {
 
   /// Returns the effective uid of this process.
   public static int userId() {
+    return id(GETEUID);
+  }
+
+  private static int id(MethodHandle getter) {
     try (Arena arena = Arena.ofConfined()) {
-      return (int) GETEUID.invokeExact(Libc.allocateCallState(arena));
+      return (int) getter.invokeExact(Libc.allocateCallState(arena));
     } catch (Throwable e) {
       throw Libc.unexpected(e);
     }
@@ -82,8 +87,9 @@ public record MountPoint(Path dir) {
 
   private FuseDevice mountAsRoot(String source, Set<MountFlag> mountFlags) throws IOException {
     FuseDevice device = new FuseDevice(Descriptor.open(FuseDevice.PATH));
-    String options =
-        "fd=" + device.fd() + ",rootmode=40000,user_id=0,group_id=0" + formatOptions(mountFlags);
+    // Without allow_other, the kernel admits only processes with this user and group.
+    String owner = ",user_id=0,group_id=" + Integer.toUnsignedString(id(GETEGID));
+    String options = "fd=" + device.fd() + ",rootmode=40000" + owner + formatOptions(mountFlags);
     long flags =
         MS_NOSUID
             | MS_NODEV

@@ -121,7 +121,7 @@ class OfflineReplicaTest {
 
   private void tamper(String file, String sql) throws IOException {
     replica.close();
-    int format = file.equals("state.db") ? 3 : 1;
+    int format = file.equals("state.db") ? 4 : 1;
     try (Database database =
         Database.open(Optional.of(directory.resolve(file)), format, List.of())) {
       for (String statement : sql.split(";", -1)) {
