@@ -37,6 +37,7 @@ import java.util.Optional;
 final class SoakApplication {
   private static final byte[] NOTHING = {};
   private static final CreateOptions EXISTING = CreateOptions.defaults().withoutCreating();
+  private static final CreateOptions NEW = CreateOptions.defaults().creatingOnCommit();
 
   private final FileSystem files;
 
@@ -92,7 +93,7 @@ final class SoakApplication {
         return increment(path);
       }
       case "write" ->
-          write(withParent(path), CreateOptions.defaults().overwriting().creatingOnCommit(), data);
+          write(withParent(path), files.exists(path) ? EXISTING.overwriting() : NEW, data);
       case "append" -> write(path, EXISTING.appending(), data);
       case "patch" -> {
         try (FileEditor file = files.edit(path, EXISTING.updating())) {

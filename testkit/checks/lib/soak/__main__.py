@@ -25,6 +25,8 @@ from machines import Failure, background, cleanup, require, retry, run, sleep, s
 COMPARISONS, MIN_SAMPLES = 12, 6
 # From the first samples to the last, a resource may grow by this factor plus this amount.
 ALLOWED_GROWTH = {"heap MiB": (1.2, 8), "resident MiB": (1.2, 100), "threads": (1.1, 10), "descriptors": (1.1, 20)}
+# No fault excuses these errors.
+WRONG_ERROR = re.compile(r"exists|not_found|no ?such|denied|not permitted|invalid|internal|corrupt", re.IGNORECASE)
 launcher, work, seed, seconds, sabotage = *sys.argv[1:4], 60 * int(sys.argv[4]), sys.argv[5] == "true"
 
 
@@ -217,6 +219,8 @@ class Soak:
         self.finish()
         self.report()
         self.judge_resources()
+        wrong = list(filter(WRONG_ERROR.search, ledger.errors))
+        require(not wrong, f"operations failed for a wrong reason: {wrong}")
 
 
 os.chdir(work)
