@@ -318,9 +318,23 @@ final class MultiDiskStore implements ChunkStore {
     }
   }
 
-  private static CompletableFuture<Void> delete(ChunkKey key, List<Disk> from) {
+  private CompletableFuture<Void> delete(ChunkKey key, List<Disk> from) {
     return CompletableFuture.allOf(
-        from.stream().map(disk -> disk.store().delete(key)).toArray(CompletableFuture<?>[]::new));
+        from.stream().map(disk -> delete(key, disk)).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Ignores the errors of a disk that has been removed and closed meanwhile.
+  private CompletableFuture<Void> delete(ChunkKey key, Disk disk) {
+    try {
+      CompletableFuture<Void> deletion = disk.store().delete(key);
+      return deletion.exceptionallyCompose(
+          _ -> disks.contains(disk) ? deletion : CompletableFuture.completedFuture(null));
+    } catch (ChunkRefusedException e) {
+      if (disks.contains(disk)) {
+        throw e;
+      }
+      return CompletableFuture.completedFuture(null);
+    }
   }
 
   private Object lock(ChunkKey key) {
@@ -329,20 +343,20 @@ final class MultiDiskStore implements ChunkStore {
 
   @Override
   public <T> T withInventory(Function<ChunkInventory, T> query) {
-    Optional<T> result = Optional.empty();
-    while (result.isEmpty()) {
-      long before = version.get();
-      boolean distinct = isDistinct();
-      result =
-          withInventories(
-              inUse(),
-              new ArrayList<>(),
-              parts -> {
-                var all = new CombinedInventory(parts, List.copyOf(moving), distinct);
-                return version.get() == before ? Optional.of(query.apply(all)) : Optional.empty();
-              });
-    }
-    return result.get();
+    return search(() -> tryInventory(query)).orElseThrow();
+  }
+
+  /// Returns empty if chunks have changed disks while the inventories were opened.
+  private <T> Optional<T> tryInventory(Function<ChunkInventory, T> query) {
+    long before = version.get();
+    boolean distinct = isDistinct();
+    return withInventories(
+        inUse(),
+        new ArrayList<>(),
+        parts -> {
+          var all = new CombinedInventory(parts, List.copyOf(moving), distinct);
+          return version.get() == before ? Optional.of(query.apply(all)) : Optional.empty();
+        });
   }
 
   /// Nests the calls recursively, because each disk's inventory is valid only within its callback.
