@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,13 +22,19 @@ final class Transcript {
   private static final Pattern EXPECTED = Pattern.compile("# .*(prints|fails with) \"([^\"]+)\"");
   private static final int TIMEOUT_MINUTES = 20;
 
+  /// The home directory of an installed package, to test instead of this build.
+  private static final Optional<Path> INSTALLED =
+      Optional.ofNullable(System.getProperty("skerry.installed")).map(Path::of);
+
   private Transcript() {}
 
   /// Runs the commands in a directory where `./skerry` works, and wipes the local cluster at the
   /// end.
   static void run(Path directory, List<String> commands) throws Exception {
     buildCaches();
-    Files.createSymbolicLink(directory.resolve("skerry"), REPOSITORY.resolve("skerry"));
+    Files.createSymbolicLink(
+        directory.resolve("skerry"),
+        INSTALLED.map(it -> it.resolve("bin/skerry")).orElse(REPOSITORY.resolve("skerry")));
     StringBuilder script =
         new StringBuilder("trap 'kill $(jobs -p); ./skerry sync stop; ./skerry dev wipe' EXIT\n");
     for (int i = 0; i < commands.size(); i++) {
@@ -61,7 +68,7 @@ final class Transcript {
 
   /// Builds the startup caches of the CLI and the standalone server, once for each build.
   private static void buildCaches() throws Exception {
-    Path script = REPOSITORY.resolve("deploy/target/skerry/bin/warm");
+    Path script = INSTALLED.orElse(REPOSITORY.resolve("deploy/target/skerry")).resolve("bin/warm");
     Process warm = new ProcessBuilder(script.toString(), "cli").redirectErrorStream(true).start();
     String output = new String(warm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, warm.waitFor(), output);
