@@ -66,8 +66,8 @@ class P5AuditTest {
             NewEntry.file("/demo/public", ByteBuffer.allocate(0), EntryAttributes.ofMode(0644))));
     other.openAll(List.of("/demo/public", "/demo/c/private")).forEach(OpenOutcome::close);
     long inode = owner.stat("/demo/public").inode();
-    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/public ", "done, inode " + inode);
-    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/c/private ", "denied: ");
+    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/public\"", "done, inode " + inode);
+    assertAuditedOnce(cluster, "bob", "OpenFiles file=/demo/c/private\"", "denied: ");
   }
 
   @Test
