@@ -114,8 +114,11 @@ class Soak:
         ended = time.monotonic()
         self.users.await_progress()
         self.recoveries.append(time.monotonic() - ended)
+        ledger.log.info("all interfaces write again")
         self.join([operator])
+        ledger.log.info("the operator's change is complete")
         self.site.await_health()
+        ledger.log.info("the cluster is healthy")
 
     @staticmethod
     def join(threads):

@@ -1,6 +1,7 @@
 """Installs the cluster and its users as the guides describe, and performs an operator's changes."""
 import itertools
 import json
+import logging
 import os
 import re
 import shutil
@@ -157,15 +158,13 @@ class Installation:
         Machine(f"program-{user.name}", [*command, "fsync" if options else "close"], user.environment)
         return mount
 
-    def is_healthy(self):
-        try:
-            report = json.loads(self.admin.once("health", "--json", accept=""))
-        except ValueError:
-            return False
-        return report["status"] == "ok" and '"missingReplicas": 0' in json.dumps(report)
-
     def await_health(self):
-        retry(lambda: self.is_healthy() or require(False, self.admin.once("health")))
+        def check():
+            report = self.admin.once("health", accept="")
+            logging.info("health: %s", report)
+            require(report.startswith("status: ok\nmissing replicas: 0\n"), f"not healthy: {report}")
+
+        retry(check, 4)
 
     # An operator's changes. They overlap with faults, so each command is repeated until it succeeds.
 

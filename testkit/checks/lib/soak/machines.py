@@ -15,7 +15,7 @@ EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH = 0x8004587D, 2
 # Each process runs with a group ID of its own, by which the firewall recognizes its sockets.
 FIRST_GROUP, GROUPS = 60_000, 31
 # A server may stop for these reasons. It must then start again without an operator.
-EXPECTED_EXIT = re.compile(r"clock|No space left|free space|disk is (nearly )?full")
+EXPECTED_EXIT = re.compile(r"clock|No space left| is full|free space")
 
 cleanup = contextlib.ExitStack()
 stopping = threading.Event()
@@ -180,8 +180,9 @@ class Machine:
         while not stopping.wait(3):
             with self.lock:
                 if self.process and self.process.poll() is not None and not self.may_exit:
-                    last = self.log.read_bytes()[self.log_offset:][-1500:].decode(errors="replace")
-                    require(EXPECTED_EXIT.search(last), f"{self} exited with {self.process.returncode}: {last}")
+                    log = self.log.read_bytes()[self.log_offset:].decode(errors="replace")
+                    reason = log[log.rfind("fatal error"):][:1500] if "fatal error" in log else log[-1500:]
+                    require(EXPECTED_EXIT.search(reason), f"{self} exited with {self.process.returncode}: {reason}")
                     self.exits += 1
                     self.start()
 
