@@ -89,9 +89,8 @@ class Installation:
     def start_server(self, role, name):
         directory = self.root / name
         config = directory / f"conf/{role}.yaml"
-        with open(config, "a") as file:
-            file.writelines(f"{key}: {value}\n" for key, value in SETTINGS.get(role, {}).items()
-                            if f"\n{key}:" not in config.read_text())
+        for key, value in SETTINGS.get(role, {}).items():
+            config.write_text(re.sub(rf"(?m)^{key}:.*\n", "", config.read_text()) + f"{key}: {value}\n")
         credentials = directory / "conf/store-credentials"
         credentials.touch(0o600)
         credentials.write_text("[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n" % STORE_KEY)
