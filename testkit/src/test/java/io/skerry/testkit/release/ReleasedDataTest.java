@@ -17,13 +17,16 @@ import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.ObjectStatus;
 import io.skerry.client.s3.OpenObject;
+import io.skerry.s3.S3Server;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.syncdaemon.jobs.Job;
 import io.skerry.syncdaemon.jobs.JobOutput;
 import io.skerry.syncdaemon.jobs.LocalJobs;
 import io.skerry.testkit.mirror.TwoSites;
+import io.skerry.testkit.s3.TestGateway;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.web.ListenAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +37,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /// Starts this build on the data of each release, and finds what [SampleGenerator] wrote.
 final class ReleasedDataTest {
@@ -66,6 +72,7 @@ final class ReleasedDataTest {
         assertContent(bob.files(), "/demo/dir/hardlink", "/demo/inline", 100);
         assertHistory(alice.files());
         assertObjects(alice.files().extension(Bucket.Source.class).at("/demo/bucket"));
+        assertS3Key(sample, running, admin);
         assertStore(sample, admin);
         assertRetainedData(sample, alice.files(), admin.cluster());
         assertTrue(admin.cluster().fsckData(List.of(), it -> fail(it.toString())) > 0);
@@ -122,6 +129,21 @@ final class ReleasedDataTest {
       assertEquals("k=v", object.head().metadata().tags());
       assertArrayEquals(
           Sample.content("object", 100), object.content().orElseThrow().stream().readAllBytes());
+    }
+  }
+
+  private static void assertS3Key(Sample sample, RunningSample running, Skerry admin)
+      throws IOException {
+    List<String> key = Files.readAllLines(sample.s3Key());
+    var credentials =
+        StaticCredentialsProvider.create(AwsBasicCredentials.create(key.get(0), key.get(1)));
+    try (Skerry gateway = running.connectGateway(admin);
+        S3Server server = S3Server.start(gateway, S3Server.Options.of(ListenAddress.loopback()));
+        S3Client s3 = TestGateway.clientBuilder(server.endpoint(), credentials).build()) {
+      await().atMost(RunningSample.TIMEOUT).until(server::isReady);
+      assertArrayEquals(
+          Sample.content("/demo/inline", 100),
+          s3.getObjectAsBytes(it -> it.bucket("exported").key("hardlink")).asByteArray());
     }
   }
 

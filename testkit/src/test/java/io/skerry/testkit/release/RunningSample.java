@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.auth.JoinClient;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.WorkerConfig;
@@ -13,10 +14,12 @@ import io.skerry.metadata.server.Main;
 import io.skerry.metadata.server.MetadataServer;
 import io.skerry.proto.files.PrivateFiles;
 import io.skerry.proto.types.Role;
+import io.skerry.provision.NodeFiles;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalNode;
 import io.skerry.storage.server.StorageServer;
 import io.skerry.testkit.cluster.FreePorts;
+import io.skerry.transport.security.JoinToken;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -124,6 +127,18 @@ final class RunningSample implements AutoCloseable {
     LocalLayout layout = sample.cluster(cluster);
     String server = address(metadataServer(layout).address());
     return Skerry.connect(ClientConfig.ofIdentity(layout.identityDir(user), List.of(server)));
+  }
+
+  /// Joins cluster `a` as a gateway, whose identity would not last as long as the sample.
+  Skerry connectGateway(Skerry admin) throws IOException {
+    JoinToken issued =
+        JoinToken.parse(admin.cluster().createJoinToken(Role.GATEWAY, "gateway", "", "", TIMEOUT));
+    List<String> servers = issued.servers().stream().map(this::address).toList();
+    var token = new JoinToken(issued.cluster(), issued.caFingerprint(), servers, issued.secret());
+    NodeFiles.writeIdentity(
+        sample.cluster("a").identityDir("gateway"),
+        JoinClient.join(token.text(), List.of(), TIMEOUT));
+    return connect("a", "gateway");
   }
 
   /// Waits until every storage node has registered with its new address.

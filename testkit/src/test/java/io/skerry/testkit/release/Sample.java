@@ -57,6 +57,11 @@ record Sample(Path root) {
     return new ProcessEnvironment(Map.of(), home(), home());
   }
 
+  /// Holds the ID and the secret of alice's S3 key, on a line each.
+  Path s3Key() {
+    return root.resolve("s3-key");
+  }
+
   Path folder() {
     return root.resolve("folder");
   }

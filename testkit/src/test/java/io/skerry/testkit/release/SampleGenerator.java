@@ -10,6 +10,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NewS3Key;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.s3.Bucket;
@@ -27,6 +28,7 @@ import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.replica.OfflineReplica;
@@ -93,6 +95,7 @@ final class SampleGenerator {
       backUp(admin.cluster());
       mirror(admin, partner);
       synchronize(admin.cluster(), alice);
+      exportBucket(alice.cluster());
       stop("a", a, admin);
       stop("b", b, partner);
     }
@@ -231,6 +234,12 @@ final class SampleGenerator {
       replica.write("synced", Sample.content("synced", 100));
       replica.awaitSynced(TIMEOUT);
     }
+  }
+
+  private void exportBucket(ClusterAdmin alice) throws IOException {
+    NewS3Key key = alice.credentials().createS3Key("", "", Duration.ZERO, TokenScope.FULL);
+    Files.write(sample.s3Key(), List.of(key.accessKeyId(), key.secretAccessKey()));
+    new CliRun(sample.home()).succeed("s3", "export", "/demo/dir", "exported");
   }
 
   private OfflineReplica openReplica(Skerry client) throws IOException {

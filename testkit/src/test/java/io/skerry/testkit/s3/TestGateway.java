@@ -114,13 +114,18 @@ public final class TestGateway implements AutoCloseable {
   public S3ClientBuilder clientBuilder(NewS3Key key) {
     var http = UrlConnectionHttpClient.builder();
     certificate.ifPresent(it -> http.tlsTrustManagersProvider(() -> trust(it)));
+    return clientBuilder(endpoint(), credentials(key)).httpClientBuilder(http);
+  }
+
+  /// Prepares a client for any gateway without TLS.
+  public static S3ClientBuilder clientBuilder(URI endpoint, StaticCredentialsProvider credentials) {
     return S3Client.builder()
-        .endpointOverride(endpoint())
+        .endpointOverride(endpoint)
         .region(Region.US_EAST_1)
         .forcePathStyle(true)
-        .credentialsProvider(credentials(key))
+        .credentialsProvider(credentials)
         .overrideConfiguration(it -> it.retryStrategy(AwsRetryStrategy.doNotRetry()))
-        .httpClientBuilder(http);
+        .httpClientBuilder(UrlConnectionHttpClient.builder());
   }
 
   public S3Presigner presigner(NewS3Key key) {
