@@ -60,7 +60,9 @@ class BackupGuideTest {
 
   private static final String LOSE_SERVER =
       """
-      as alice 'echo later >team/later; skerry sync team /data/team'
+      as alice 'echo later | tee team/later >team/withheld; skerry sync team /data/team'
+      as alice 'skerry chmod go= /data/team/withheld /data/team/note; echo secret >team/note'
+      as alice 'skerry sync team /data/team'
       kill -9 $!; wait $!; rm -r skerry-data
       """;
 
@@ -71,6 +73,9 @@ class BackupGuideTest {
       as bob 'skerry cat /data/team/private'    # fails with "Permission denied"
       as bob 'skerry rm /data/team/note'        # fails with "Permission denied"
       as alice 'skerry sync team /data/team && skerry cat /data/team/later' # prints "later"
+      as bob 'skerry cat /data/team/withheld'   # fails with "Permission denied"
+      as alice 'cd team; ls note.conflict-*' >copy
+      as bob "skerry cat /data/team/$(cat copy)" # fails with "Permission denied"
       skerry backup finalize-restore            # fails with "backup 1 in store usb"
       """;
 

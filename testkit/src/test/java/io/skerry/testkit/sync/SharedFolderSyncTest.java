@@ -71,11 +71,11 @@ class SharedFolderSyncTest {
       notices.add(message);
     }
 
-    FolderSync open() throws IOException {
+    FolderSync open(FolderSync.Flag... flags) throws IOException {
       var user = new ProcessEnvironment(Map.of(), folder, Path.of(folder + "-home"));
       var settings =
           new FolderSettings(folder, root, Direction.BOTH, conflicts, List.of(), 0, "test");
-      return FolderSync.open(client, settings, Set.of(), this, user);
+      return FolderSync.open(client, settings, Set.of(flags), this, user);
     }
 
     SyncReport attempt() throws IOException {
@@ -408,6 +408,57 @@ class SharedFolderSyncTest {
     }
     assertOnlyWithheld("a, priv/later");
     assertEquals(0, alice.sync());
+  }
+
+  /// Unlike above, a pass removes the local entries before they are replaced.
+  @Test
+  void restrictionOutlastsThePassThatRemovesItsEntry() throws IOException {
+    share(root, 7, 0);
+    alice.mkdir("parent", 0755);
+    List<String> names = List.of("deleted", "moved", "own", "parent/nested", "saved");
+    for (String name : names) {
+      alice.save(name, "base " + name, 0644);
+    }
+    alice.sync();
+    for (String name : names) {
+      files.setMode(root + "/" + name, 0600);
+    }
+    alice.sync();
+    FileSystem hostile = bob.client.files();
+    hostile.delete(root + "/deleted");
+    hostile.delete(root + "/saved");
+    hostile.rename(root + "/moved", root + "/moved.old", false);
+    hostile.rename(root + "/parent", root + "/parent.old", false);
+    Files.delete(alice.folder.resolve("own"));
+    alice.sync();
+    hostile.createDirectory(root + "/parent", 0777);
+    for (String name : List.of("deleted", "moved", "parent/nested")) {
+      bobWrites(name);
+    }
+    alice.sync();
+    for (String name : names) {
+      alice.save(name, "secret " + name, 0644);
+    }
+    alice.sync();
+
+    for (String name : List.of("deleted", "moved", "parent/nested", "saved")) {
+      assertHiddenFromBob(name);
+    }
+    assertEquals(0660, clusterMode("own"));
+  }
+
+  @Test
+  void resetDoesNotPublishWithheldFiles() throws IOException {
+    share(root, 7, 0);
+    alice.save("private", "secret", 0644);
+    alice.sync();
+    files.setMode(root + "/private", 0600);
+    alice.sync();
+    bob.client.files().delete(root + "/private");
+    try (FolderSync sync = alice.open(FolderSync.Flag.RESET)) {
+      sync.sync(Scan.RETRY);
+    }
+    assertHiddenFromBob("private");
   }
 
   @Test

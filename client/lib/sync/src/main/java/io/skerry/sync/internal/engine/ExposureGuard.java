@@ -68,7 +68,7 @@ final class ExposureGuard {
 
   /// Clears the state, except for the records that keep files private.
   static void clearBase(SyncState state) throws IOException {
-    state.clear(FORMER, EXPOSED, RETAINED);
+    state.clear(FORMER, EXPOSED, RETAINED, Restrictions.GROUP, Restrictions.REMOVED);
   }
 
   /// Returns the selection for a scan.

@@ -355,6 +355,7 @@ final class Pass {
     deferred.addAll(found.deferred());
     restrictions.store();
     ItemTree tree = rebinder.rebind(found.tree(), mode != Mode.DRY_RUN, beforeChanges);
+    restrictions.beforeChanges(tree);
     access.startRound(tree);
     return tree;
   }

@@ -7,8 +7,10 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.ItemTree;
 import io.skerry.sync.internal.plan.Modes;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +19,18 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Remembers the cluster entries that grant less than the default ACL of their directory would.
 /// Anyone who can write that directory can delete or replace them. The restriction is then *lost*,
-/// and stays so until the user's own restricted entry has the path, or the local entry is gone.
+/// and stays so until the user's own restricted entry has the path, or the user deletes the local
+/// entry. If a pass removes that entry, the restriction stays lost for [#REMOVAL_RETENTION]: the
+/// user may save the content again, or mistake a later replacement for the original.
 ///
 /// The marks are stored apart from the base, because they must outlive it. Thread-safe.
 final class Restrictions {
-  private static final String GROUP = "restricted";
+  static final String GROUP = "restricted";
+
+  /// By path, when a marked entry was last found on the local side only, in epoch milliseconds.
+  static final String REMOVED = "restricted-removed";
+
+  private static final Duration REMOVAL_RETENTION = Duration.ofDays(30);
   private static final PosixMetadata NO_ACL =
       new PosixMetadata("", "", List.of(), List.of(), Map.of());
 
@@ -64,7 +73,8 @@ final class Restrictions {
     initial = Set.copyOf(marks.values());
   }
 
-  /// Detaches the marks from their inodes, which a mirror does not preserve.
+  /// Detaches the marks from their inodes. A mirror does not preserve those, and after a restore
+  /// they can have the permissions from before the restriction.
   void relocate() throws IOException {
     marks.forEach(
         (path, mark) -> {
@@ -244,11 +254,35 @@ final class Restrictions {
     store();
   }
 
+  /// Records the marked entries that the coming changes may remove on the local side.
+  void beforeChanges(ItemTree scanned) throws IOException {
+    List<Item> items = marks.keySet().stream().flatMap(it -> scanned.find(it).stream()).toList();
+    if (!persistent || items.isEmpty()) {
+      return;
+    }
+    String now = Long.toString(System.currentTimeMillis());
+    pair.state()
+        .update(
+            () -> {
+              for (Item item : items) {
+                if (item.on(Side.LOCAL).isPresent() && item.on(Side.REMOTE).isAbsent()) {
+                  pair.state().setProperty(REMOVED, item.path(), now);
+                } else if (item.on(Side.LOCAL).isAbsent() && item.base().local().isPresent()) {
+                  pair.state().removeProperty(REMOVED, item.path());
+                }
+              }
+            });
+  }
+
   /// Accepts private uploads as the restricted entries, and forgets the paths that are gone.
   void afterChanges(Set<String> uploaded) throws IOException {
+    Map<String, String> removed = marks.isEmpty() ? Map.of() : pair.state().properties(REMOVED);
+    long oldest = System.currentTimeMillis() - REMOVAL_RETENTION.toMillis();
     for (String path : List.copyOf(marks.keySet())) {
       try {
-        if (pair.state().base(path).local().isAbsent() && pair.local().stat(path).isAbsent()) {
+        if (Long.parseLong(removed.getOrDefault(path, "0")) < oldest
+            && pair.state().base(path).local().isAbsent()
+            && pair.local().stat(path).isAbsent()) {
           marks.remove(path);
           unsaved.add(path);
         } else if (uploaded.contains(path)) {
@@ -274,6 +308,7 @@ final class Restrictions {
                 Mark mark = marks.get(path);
                 if (mark == null) {
                   pair.state().removeProperty(GROUP, path);
+                  pair.state().removeProperty(REMOVED, path);
                 } else {
                   String value = mark.id() + " " + mark.directory() + " " + mark.permissions();
                   pair.state().setProperty(GROUP, path, value);

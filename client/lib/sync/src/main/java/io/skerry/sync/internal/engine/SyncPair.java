@@ -345,6 +345,7 @@ public final class SyncPair implements SyncLoop.Target {
       state.update(
           () -> {
             ExposureGuard.clearBase(state);
+            new Restrictions(pair, true).relocate();
             state.setProperty(GROUP, ROOTS, roots);
           });
     } else if (!roots.equals(known)) {
