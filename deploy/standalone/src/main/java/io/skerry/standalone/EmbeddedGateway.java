@@ -8,6 +8,7 @@ import io.skerry.s3.service.S3Listener;
 import io.skerry.s3.service.S3Service;
 import io.skerry.web.GatewayListener;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,15 @@ final class EmbeddedGateway implements AutoCloseable {
   /// @throws io.skerry.daemon.config.ConfigException if a configuration file is invalid
   static List<EmbeddedGateway> configure(LocalGateway files) throws IOException {
     List<EmbeddedGateway> enabled = new ArrayList<>();
+    boolean isNew = !Files.exists(files.configFile());
     S3Config s3 = files.configure();
+    if (isNew && s3.listen().port() != files.preferredPort()) {
+      LOG.warn(
+          "the S3 gateway uses port {} because another program has port {}; S3 clients that still"
+              + " use that port send their data to that program",
+          s3.listen().port(),
+          files.preferredPort());
+    }
     if (s3.enabled()) {
       enabled.add(new EmbeddedGateway("S3 gateway", files.configFile(), () -> startS3(files, s3)));
     }

@@ -101,7 +101,7 @@ class TransferCommandsTest {
     skerry("put -f f @");
     skerry("setfacl -m u:4242:rw @/f");
     skerry("get --numeric-ids @/f g");
-    skerry("put --numeric-ids g @");
+    assertTrue(warnings("put --numeric-ids g @").contains("skerry user create NAME --uid 4242"));
     assertTrue(skerry("getfacl @/g").contains("user:4242:rw-\ngroup::---\nmask::rw-\nother::---"));
   }
 

@@ -19,7 +19,9 @@ import picocli.CommandLine.Option;
       "  skerry join TOKEN              accept an invitation to a cluster",
       "  skerry put -r photos /demo     upload a directory",
       "  skerry ls -l /demo/photos",
-      "  skerry COMMAND --help          show help for a command"
+      "  skerry COMMAND --help          show help for a command",
+      "",
+      "The guides are in docs/README.md, which the Debian package has in /usr/share/doc/skerry."
     })
 final class SkerryCommand implements Callable<Integer> {
   @Mixin private final GlobalOptions globals;

@@ -261,6 +261,14 @@ class CommandLineRunnerTest {
   }
 
   @Test
+  void wipeOfADirectoryWithoutAClusterDeletesNothing() throws IOException {
+    Path lock = Files.createDirectories(directory.resolve("notes")).resolve("lock");
+    Files.writeString(lock, "the combination");
+    assertEquals(ExitCode.DONE, run("dev", "wipe", "--dir", "notes"));
+    assertEquals("the combination", Files.readString(lock));
+  }
+
+  @Test
   void argumentThatStartsWithAtIsNotReadAsAFile() throws IOException {
     Path options = Files.writeString(directory.resolve("options"), "--help");
     assertEquals(ExitCode.USAGE, run("ls", "@" + options));

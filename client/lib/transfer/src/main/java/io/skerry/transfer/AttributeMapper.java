@@ -45,6 +45,7 @@ final class AttributeMapper {
   private final boolean exact;
 
   private final Set<String> reportedAccounts = ConcurrentHashMap.newKeySet();
+  private final Set<String> checkedIds = ConcurrentHashMap.newKeySet();
   private final Map<String, Account> users = new ConcurrentHashMap<>();
   private final Map<String, Account> groups = new ConcurrentHashMap<>();
 
@@ -194,9 +195,35 @@ final class AttributeMapper {
       mode = attributes.mode();
     }
     List<AclEntry> acl = translate(source, attributes.acl(), losses);
-    return attributes
-        .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
-        .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
+    EntryAttributes result =
+        attributes
+            .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
+            .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
+    if (exact && !from.equals(to) && !warnings.equals(IGNORE)) {
+      warnOfFreeIds(source, result, warnings);
+    }
+    return result;
+  }
+
+  /// Warns once about each ID of a copy that the target may give to a future account.
+  private void warnOfFreeIds(Entry source, EntryAttributes copy, Losses warnings)
+      throws IOException {
+    List<AclEntry> subjects = new ArrayList<>(copy.acl());
+    subjects.addAll(copy.defaultAcl());
+    copy.owner().ifPresent(id -> subjects.add(new AclEntry(Tag.USER, id, 0)));
+    copy.group().ifPresent(id -> subjects.add(new AclEntry(Tag.GROUP, id, 0)));
+    for (AclEntry subject : subjects) {
+      boolean user = subject.tag() == Tag.USER;
+      if (subject.tag().isNamed()
+          && checkedIds.add(subject.tag() + subject.name())
+          && (user ? to.users() : to.groups()).isFree(Integer.parseUnsignedInt(subject.name()))) {
+        warnings.report(
+            ("%s: no %s has the ID %s, so a future one can get it and access these files; reserve"
+                    + " it with: skerry %2$s create NAME --%4$s %3$s")
+                .formatted(
+                    source.path(), user ? "user" : "group", subject.name(), user ? "uid" : "gid"));
+      }
+    }
   }
 
   /// Drops the ACL entries that the target has no account for, without widening anyone's access,

@@ -30,6 +30,7 @@ public final class DevWipe extends Subcommand {
       printLine("no cluster in " + dir);
       return ExitCode.DONE;
     }
+    boolean found = cluster.layout().isInUse();
     cluster.withLock(
         () -> {
           StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
@@ -42,14 +43,17 @@ public final class DevWipe extends Subcommand {
           cluster.layout().delete();
           standalone.files().delete();
         });
-    Files.deleteIfExists(dir.resolve("lock"));
+    Path lock = dir.resolve("lock");
+    if (found || Files.size(lock) == 0) { // Otherwise it is a file of the user's.
+      Files.deleteIfExists(lock);
+    }
     try (var remaining = Files.newDirectoryStream(dir)) {
       if (!remaining.iterator().hasNext()) {
         new LocalClusterFile(dir).distrust(context().processEnvironment());
         Files.delete(dir);
       }
     }
-    printLine("wiped " + dir);
+    printLine((found ? "wiped " : "no cluster in ") + dir);
     return ExitCode.DONE;
   }
 }

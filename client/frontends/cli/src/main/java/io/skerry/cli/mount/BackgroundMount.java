@@ -53,7 +53,8 @@ final class BackgroundMount {
   /// Starts the process and waits until the file system is mounted.
   void start(String path, List<String> options) throws IOException {
     if (!new MountPoint(dir).isMounted() && !Files.isDirectory(dir)) {
-      throw CommandException.of(dir + ": Not a directory");
+      throw CommandException.of(
+          dir + (Files.exists(dir) ? ": Not a directory" : ": No such file or directory"));
     }
     Path parent = log.getParent();
     if (parent != null) {

@@ -41,14 +41,18 @@ public record LocalGateway(LocalLayout layout) {
   /// @throws io.skerry.daemon.config.ConfigException if the file is invalid
   public S3Config configure() throws IOException {
     if (!Files.exists(configFile())) {
-      int first = firstServer().port();
       Map<String, HostPort> values =
           Map.of(
-              "listen", freeAddress(first + PORT_OFFSET),
-              "statusListen", freeAddress(first + STATUS_PORT_OFFSET));
+              "listen", freeAddress(preferredPort()),
+              "statusListen", freeAddress(firstServer().port() + STATUS_PORT_OFFSET));
       create(configFile(), ConfigTemplate.render(S3Config.class, values));
     }
     return S3Config.read(configFile());
+  }
+
+  /// Returns the port that a new configuration of the S3 gateway gets if it is free.
+  public int preferredPort() {
+    return firstServer().port() + PORT_OFFSET;
   }
 
   public Path consoleConfigFile() {

@@ -161,7 +161,12 @@ public record LocalLayout(Path dir, Runnable onChange) {
   ///
   /// @throws ProvisionException if an incompatible version created the directory
   public void requireCompatible() {
-    if (Files.exists(file()) && !Yaml.read(file()).text("format").equals(Optional.of(FORMAT))) {
+    if (!Files.exists(file())) {
+      return;
+    }
+    Yaml yaml = Yaml.read(file());
+    if (!yaml.text("format").equals(Optional.of(FORMAT))) {
+      yaml.textOrFail("cluster"); // Every version writes it, so without it the file is damaged.
       throw ProvisionException.refusal(
           RefusalCode.FORMAT_INCOMPATIBLE, FormatLevel.incompatibleData(dir.toString()));
     }
@@ -191,13 +196,17 @@ public record LocalLayout(Path dir, Runnable onChange) {
     Files.createFile(dir.resolve(CREATION_MARKER));
   }
 
+  /// Returns whether the directory has a cluster, possibly an incomplete one.
+  public boolean isInUse() {
+    return Files.exists(dir.resolve(CREATION_MARKER)) || Files.exists(file());
+  }
+
   /// Deletes the cluster. Its servers must be stopped.
   ///
   /// @throws ProvisionException if another tool, such as `skerry init`, created entries with the
   ///   same names
   public void delete() throws IOException {
-    Path marker = dir.resolve(CREATION_MARKER);
-    if (!Files.exists(marker) && !Files.exists(file())) {
+    if (!isInUse()) {
       // A client that outlives its cluster may leave leader hints behind, which are harmless.
       for (String name : MANAGED_ENTRIES) {
         Path path = dir.resolve(name);
@@ -212,7 +221,7 @@ public record LocalLayout(Path dir, Runnable onChange) {
       delete(dir.resolve(name));
     }
     DurableFiles.deleteTemporaries(file());
-    Files.deleteIfExists(marker);
+    Files.deleteIfExists(dir.resolve(CREATION_MARKER));
     onChange.run();
   }
 

@@ -216,7 +216,9 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       throw new NoSuchFileException(folder.toString());
     }
     if (!cluster().exists()) {
-      throw new IOException("neither " + folder + " nor " + settings.path() + " exists");
+      throw new IOException(
+          "neither the local folder %s nor the cluster directory %s exists"
+              .formatted(folder, settings.path()));
     }
     if (!flags.contains(Flag.READ_ONLY)) {
       createdFolder = true;
