@@ -7,7 +7,7 @@ import posixpath
 import re
 from pathlib import Path
 
-from mkdocs.structure.files import File
+from mkdocs.structure.files import File, InclusionLevel
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 LINK = re.compile(r"\[([^]]*)]\((?![a-z]+:)([^)#\s]+)")
@@ -55,7 +55,9 @@ def site_file(name, config):
     else:
         file = File(name, str(REPOSITORY), config.site_dir, config.use_directory_urls)
     if not file.is_documentation_page() and not name.startswith("docs/"):
-        file.dest_uri = f"{name}.txt"
+        # MkDocs and many web servers hide names that start with a dot.
+        file.dest_uri = f"{name.lstrip('.')}.txt"
+        file.inclusion = InclusionLevel.INCLUDED
     return file
 
 
