@@ -37,7 +37,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The compiler and the tests always run on JDK 25; proto and client/lib/core lower the release to 17. -->
+    <!-- The libraries that applications embed lower the release to 17. -->
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- format.mode: "check" fails on unformatted files; "apply" (profile "format") rewrites them. format.root
@@ -45,7 +45,6 @@
     <format.mode>check</format.mode>
     <format.root>${project.basedir}</format.root>
     <format.skip>true</format.skip>
-    <format.java>java</format.java>
     <shade.skip>false</shade.skip>
 
     <!-- Selects native libraries for the build machine; see the profile aarch64. -->
@@ -105,11 +104,11 @@
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.4.1</version.awaitility>
-    <version.aws>2.61.7</version.aws>
+    <version.aws>2.61.10</version.aws>
     <version.axe>4.6.3</version.axe>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
-    <version.checkstyle>12.3.1</version.checkstyle>
+    <version.checkstyle>14.6.0</version.checkstyle>
     <version.commons-cli>1.11.0</version.commons-cli>
     <version.commons-codec>1.23.0</version.commons-codec>
     <version.commons-io>2.22.0</version.commons-io>
@@ -117,8 +116,8 @@
     <version.cyclonedx-core>13.5.0</version.cyclonedx-core>
     <version.disruptor>4.0.0</version.disruptor>
     <version.dropwizard-metrics>4.2.40</version.dropwizard-metrics>
-    <version.error-prone>2.52.0</version.error-prone>
-    <version.google-java-format>1.36.1</version.google-java-format>
+    <version.error-prone>2.54.0</version.error-prone>
+    <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.86.0</version.grpc>
     <!-- The gRPC code generator is released less often than the runtime. -->
     <version.grpc-generator>1.86.0</version.grpc-generator>
@@ -126,9 +125,9 @@
     <version.hadoop>3.5.0</version.hadoop>
     <version.htm>3.1.1</version.htm>
     <version.jacoco>0.8.16</version.jacoco>
-    <version.jackson>2.23.1</version.jackson>
-    <version.japicmp>0.27.0</version.japicmp>
-    <version.javassist>3.30.2-GA</version.javassist>
+    <version.jackson>3.3.1</version.jackson>
+    <version.japicmp>1.1.0</version.japicmp>
+    <version.javassist>3.33.0-GA</version.javassist>
     <version.jctools>4.0.7</version.jctools>
     <version.jetty>12.1.16</version.jetty>
     <!-- Version 8 needs Java 25. -->
@@ -139,7 +138,7 @@
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
     <version.junit>6.1.3</version.junit>
-    <version.kotlin>2.2.21</version.kotlin>
+    <version.kotlin>2.5.0</version.kotlin>
     <version.logback>1.6.10</version.logback>
     <version.lucene>10.6.1</version.lucene>
     <version.marked>18.1.3</version.marked>
@@ -148,8 +147,8 @@
     <version.netty>4.2.22.Final</version.netty>
     <version.nimbus-jose>10.11.1</version.nimbus-jose>
     <version.nimbus-oidc>11.39.1</version.nimbus-oidc>
-    <version.nullaway>0.14.3</version.nullaway>
-    <version.parquet>1.18.1</version.parquet>
+    <version.nullaway>0.14.4</version.nullaway>
+    <version.parquet>1.18.2</version.parquet>
     <version.pdfjs>5.4.624</version.pdfjs>
     <version.picocli>4.7.7</version.picocli>
     <version.preact>10.28.0</version.preact>
@@ -159,7 +158,8 @@
     <version.selenium>4.55.0</version.selenium>
     <version.slf4j>2.0.20</version.slf4j>
     <version.sqlite>3.55.0.0</version.sqlite>
-    <version.snakeyaml>2.5</version.snakeyaml>
+    <version.snakeyaml>2.7</version.snakeyaml>
+    <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
     <version.uplot>1.6.30</version.uplot>
     <version.zstd>1.6.0-3</version.zstd>
   </properties>
@@ -188,7 +188,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${version.jackson}</version>
         <type>pom</type>
@@ -626,10 +626,15 @@
         <classifier>linux-aarch_64</classifier>
       </dependency>
       <dependency>
-        <!-- Matches the version used by jackson-dataformat-yaml. -->
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${version.snakeyaml}</version>
+      </dependency>
+      <dependency>
+        <!-- The parser of jackson-dataformat-yaml. -->
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${version.snakeyaml-engine}</version>
       </dependency>
 
       <dependency>
@@ -823,11 +828,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -952,21 +957,17 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
-        </plugin>
-        <plugin>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>org.moditect</groupId>
@@ -979,68 +980,14 @@
           <version>2.9.3</version>
         </plugin>
         <plugin>
-          <!-- 4.x and later need Maven 3.9. -->
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>require-jdk-25</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <property environment="env"/>
-                <condition property="jdk25.present">
-                  <or>
-                    <available file="${user.home}/.m2/toolchains.xml"/>
-                    <resourcecount when="greater" count="0">
-                      <restrict>
-                        <union>
-                          <fileset dir="${java.home}" includes="release" erroronmissingdir="false"/>
-                          <fileset dir="${env.JAVA_HOME}" includes="release" erroronmissingdir="false"/>
-                          <fileset dir="/usr/lib/jvm" includes="*/release" erroronmissingdir="false"/>
-                          <fileset dir="/opt" includes="*/release,java/*/release" erroronmissingdir="false"/>
-                          <fileset dir="${user.home}/.jdks" includes="*/release" erroronmissingdir="false"/>
-                          <fileset dir="${user.home}/.sdkman/candidates/java" includes="*/release" erroronmissingdir="false"/>
-                        </union>
-                        <contains xmlns="antlib:org.apache.tools.ant.types.resources.selectors" text="JAVA_VERSION=&quot;25"/>
-                      </restrict>
-                    </resourcecount>
-                  </or>
-                </condition>
-                <fail unless="jdk25.present" message="Building Skerry requires JDK 25, but none was found (searched JAVA_HOME, /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman, ~/.m2/toolchains.xml). Install one, for example Eclipse Temurin 25 from https://adoptium.net, and run the build again."/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>jdk-25</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -1134,7 +1081,7 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <executable>${format.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
@@ -1167,10 +1114,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
+                  <message>Building Skerry requires Maven 3.10. Install it, or write ./mvnw for mvn.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
+                  <message>Building Skerry requires JDK 25. Install it, and set JAVA_HOME to its directory.</message>
                 </requireJavaVersion>
                 <dependencyConvergence/>
                 <requireUpperBoundDeps/>
@@ -1337,17 +1286,6 @@
   </build>
 
   <profiles>
-    <!-- No toolchain is selected when Maven runs on JDK 25, and the java on the PATH may be older. -->
-    <profile>
-      <id>maven-on-25</id>
-      <activation>
-        <jdk>25</jdk>
-      </activation>
-      <properties>
-        <format.java>${java.home}/bin/java</format.java>
-      </properties>
-    </profile>
-
     <profile>
       <id>aarch64</id>
       <activation>

@@ -96,7 +96,7 @@
     </dependency>
     <dependency>
       <!-- enroll and support-bundle parse the servers' configuration files. -->
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -1,8 +1,5 @@
 package io.skerry.metadata.security;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.daemon.tls.SecretFilePermissions;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
@@ -25,6 +22,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A master key in the Transit secrets engine of HashiCorp Vault or OpenBao. The key never leaves
 /// the engine; secrets are sent there over TLS to be wrapped and unwrapped. A ciphertext is text
@@ -107,10 +107,10 @@ final class TransitKey implements MasterKey {
     try {
       JsonNode result =
           status == OK ? JSON.readTree(response.body()).at("/data/" + resultField) : null;
-      if (result != null && result.isTextual()) {
-        return result.textValue();
+      if (result != null && result.isString()) {
+        return result.stringValue();
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new KeyServiceException(name() + " returned invalid JSON", e);
     }
     throw new KeyServiceException(
@@ -123,32 +123,29 @@ final class TransitKey implements MasterKey {
   private static String errors(String body) {
     try {
       StringBuilder line = new StringBuilder();
-      JSON.readTree(body).path("errors").forEach(error -> line.append(error.asText()).append(' '));
+      JSON.readTree(body)
+          .path("errors")
+          .forEach(error -> line.append(error.asString()).append(' '));
       return BULLETS_AND_WHITESPACE.matcher(line).replaceAll(" ").strip();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return "";
     }
   }
 
   private HttpRequest request(String operation, String field, String value) {
     String url = "%s/v1/%s/%s/%s".formatted(entry.address(), entry.mount(), operation, entry.key());
-    try {
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(url))
-              .timeout(TIMEOUT)
-              .header("X-Vault-Request", "true")
-              .header("X-Vault-Token", token())
-              .header("Content-Type", "application/json")
-              .POST(
-                  HttpRequest.BodyPublishers.ofString(
-                      JSON.writeValueAsString(Map.of(field, value))));
-      if (!entry.namespace().isEmpty()) {
-        request.header("X-Vault-Namespace", entry.namespace());
-      }
-      return request.build();
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot serialize the request", e);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url))
+            .timeout(TIMEOUT)
+            .header("X-Vault-Request", "true")
+            .header("X-Vault-Token", token())
+            .header("Content-Type", "application/json")
+            .POST(
+                HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(Map.of(field, value))));
+    if (!entry.namespace().isEmpty()) {
+      request.header("X-Vault-Namespace", entry.namespace());
     }
+    return request.build();
   }
 
   /// Rereads the token on every request, because a Vault agent may renew it.

@@ -1,14 +1,10 @@
 package io.skerry.metadata.server;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
-import io.skerry.proto.health.RefusalCode;
-import io.skerry.proto.health.Subject;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /// Entry point of the metadata server. `--config FILE` runs a server until SIGTERM. The subcommands
 /// are offline tools that create or restore a cluster, simulate a topology change, build a backup
@@ -145,12 +142,7 @@ public final class Main {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("cluster", result.cluster());
     line.put("incarnation", result.incarnation());
-    try {
-      Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
-    } catch (JsonProcessingException e) {
-      throw new StartRefusedException(
-          RefusalCode.OFFLINE_COMMAND_FAILED, Subject.CLUSTER, "cannot serialize the result", e);
-    }
+    Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
     return 0;
   }
 
@@ -196,11 +188,10 @@ public final class Main {
     Thread.ofPlatform()
         .daemon()
         .name("halt")
-        .start(
-            () -> {
-              LockSupport.parkNanos(CLOSE_TIMEOUT.toNanos());
-              Runtime.getRuntime().halt(1);
-            });
+        .start(() -> {
+          LockSupport.parkNanos(CLOSE_TIMEOUT.toNanos());
+          Runtime.getRuntime().halt(1);
+        });
   }
 
   private static void await(CountDownLatch latch) {

@@ -1,6 +1,5 @@
 package io.skerry.metadata.server;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.backup.BackupFile;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.ObjectMapper;
 
 /// Finds a backup in an external store and restores it. Only reads the store.
 final class StoreRestore {
@@ -197,9 +197,8 @@ final class StoreRestore {
           all.reversed().stream()
               .filter(it -> spec.backup().orElse(it.id()) == it.id())
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      failure("it has no backup " + spec.backup().orElseThrow() + ", only " + ids));
+              .orElseThrow(() ->
+                  failure("it has no backup " + spec.backup().orElseThrow() + ", only " + ids));
       try (BackupFile backup = backups.open(key, masterKeys)) {
         return new Selection(backup.header(), all, BackupOverview.read(backup));
       } catch (IOException e) {

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skerry.client.FileSystem;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import tools.jackson.databind.JsonNode;
 
 /// The API behind the Account, Users and Audit log pages.
 @ExtendWith(SharedCluster.class)
@@ -46,11 +46,11 @@ class AccountApiTest {
     TestConsole erin = signIn("account-erin", "user");
     TestConsole frank = signIn("account-frank", "user");
     CliRun laptop = new CliRun(home);
-    laptop.succeed("join", invite(erin, "account-erin", "user").ok().get("token").asText());
+    laptop.succeed("join", invite(erin, "account-erin", "user").ok().get("token").asString());
     laptop.succeed("token", "create", "access", "--note", "from laptop");
     erin.post("/api/credentials/token", terms("from browser", 1)).ok();
     erin.post("/api/credentials/token", terms("eternal", 0)).expect(400);
-    String device = find(erin.get("/api/credentials").ok(), "kind", "device").get("id").asText();
+    String device = find(erin.get("/api/credentials").ok(), "kind", "device").get("id").asString();
     String[] query = {"kind", "device", "id", device};
     Map<String, String> target = Map.of("kind", "device", "id", device);
 
@@ -60,11 +60,11 @@ class AccountApiTest {
     invite(frank, "account-erin", "user").expect(403);
     invite(frank, "account-frank", "admin").expect(403);
     JsonNode preview = erin.get("/api/credentials/revocation", query).ok();
-    assertEquals("from laptop", preview.at("/revoked/1/note").asText());
+    assertEquals("from laptop", preview.at("/revoked/1/note").asString());
 
     assertEquals(preview, erin.post("/api/credentials/revoke", target).ok());
     JsonNode left = admin.get("/api/credentials", "user", "account-erin").ok();
-    assertEquals(List.of("token", "session"), left.findValuesAsText("kind"));
+    assertEquals(List.of("token", "session"), left.findValuesAsString("kind"));
     find(left, "note", "from browser");
   }
 
@@ -76,7 +76,7 @@ class AccountApiTest {
     grace.get("/api/namespaces/owned").ok();
 
     await().until(() -> user(operator, "account-grace").hasNonNull("lastActive"));
-    assertEquals("operator", user(admin, "account-grace").get("role").asText());
+    assertEquals("operator", user(admin, "account-grace").get("role").asString());
     for (JsonNode blank : List.of(user(grace, "account-grace"), user(admin, "account-idle"))) {
       assertFalse(blank.hasNonNull("role") || blank.hasNonNull("lastActive"), blank::toString);
     }
@@ -93,7 +93,7 @@ class AccountApiTest {
             Map.of("name", "audited", "owner", "account-heidi", "settings", Map.of()))
         .ok();
     assertEquals(
-        List.of("audited"), heidi.get("/api/namespaces/owned").ok().findValuesAsText("name"));
+        List.of("audited"), heidi.get("/api/namespaces/owned").ok().findValuesAsString("name"));
     String path = "/audited/a\nb";
     FileSystem files = admin.skerry().files();
     admin.skerry().cluster().grantRole("audited", "user:admin", NamespaceRole.OWNER);
@@ -112,13 +112,13 @@ class AccountApiTest {
   }
 
   private List<String> actions(String... query) throws IOException {
-    return admin.get("/api/audit", query).ok().findValuesAsText("action").stream()
+    return admin.get("/api/audit", query).ok().findValuesAsString("action").stream()
         .map(it -> it.split(" ", 2)[0])
         .toList();
   }
 
   private TestConsole signIn(String name, String role) throws IOException {
-    return shared.signIn(invite(admin, name, role).ok().get("link").asText());
+    return shared.signIn(invite(admin, name, role).ok().get("link").asString());
   }
 
   private static TestConsole.Reply invite(TestConsole caller, String name, String role)
@@ -137,7 +137,7 @@ class AccountApiTest {
 
   private static JsonNode find(JsonNode tree, String field, String value) {
     return tree.findParents(field).stream()
-        .filter(it -> it.get(field).asText().equals(value))
+        .filter(it -> it.get(field).asString().equals(value))
         .findFirst()
         .orElseThrow(() -> new AssertionError(value + " is not in " + tree));
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import tools.jackson.databind.JsonNode;
 
 /// Home directories, shares, search, sorting and moves. Hana and ivan are newly invited users.
 @ExtendWith(SharedCluster.class)
@@ -52,7 +52,7 @@ class BrowsingApiTest {
     shared = new TestSharedConsole(cluster);
     hana = shared.signIn(shared.invite("hana"));
     ivan = shared.signIn(shared.invite("ivan"));
-    assertEquals("missing", places(ivan).get("home").asText());
+    assertEquals("missing", places(ivan).get("home").asString());
     mkdir(ivan, "/home", "hana").expect(403);
     mkdir(ivan, "/home", "ivan").ok();
     hana.post("/api/files/create-home", Map.of()).ok();
@@ -70,7 +70,7 @@ class BrowsingApiTest {
 
   @Test
   void homeIsPrivateAndCannotBeTakenOrRemoved(LocalCluster cluster) throws IOException {
-    assertEquals("ready", places(hana).get("home").asText());
+    assertEquals("ready", places(hana).get("home").asString());
     assertFalse(places(hana).get("namespaces").toString().contains("home"));
     assertEquals(0700, files.stat("/home/ivan").mode());
     assertEquals(Set.of("write", "removeAny", "share", "purge"), abilities(hana, "/home/hana"));
@@ -88,7 +88,7 @@ class BrowsingApiTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.files().createDirectory("/home/jana", 0777);
     }
-    assertEquals("taken", places(shared.signIn(shared.invite("jana"))).get("home").asText());
+    assertEquals("taken", places(shared.signIn(shared.invite("jana"))).get("home").asString());
   }
 
   @Test
@@ -100,9 +100,9 @@ class BrowsingApiTest {
     share(hana, team, "user:nobody-at-all", "reader").expect(400);
     assertFalse(share(hana, team, "user:ivan", "reader").ok().get("openToEverybody").asBoolean());
 
-    assertEquals(List.of(team), places(ivan).get("shared").findValuesAsText("path"));
+    assertEquals(List.of(team), places(ivan).get("shared").findValuesAsString("path"));
     assertEquals(
-        List.of(team + "/plan"), search(ivan, "/home", "PLAN").ok().findValuesAsText("path"));
+        List.of(team + "/plan"), search(ivan, "/home", "PLAN").ok().findValuesAsString("path"));
     assertEquals(Set.of("removeAny"), abilities(ivan, team));
     assertEquals(0, done(ivan, false, "/home/ivan", item(ivan, team + "/plan")));
     assertEquals(1, done(ivan, true, "/home/ivan", item(ivan, team + "/plan")));
@@ -115,7 +115,7 @@ class BrowsingApiTest {
     assertEquals(
         0, ivan.post("/api/trash/empty", Map.of("path", team)).ok().get("deleted").asInt());
     JsonNode trash = hana.get("/api/trash", "path", "/home/hana").ok();
-    assertEquals("ivan", trash.at("/trashed/0/removedBy").asText());
+    assertEquals("ivan", trash.at("/trashed/0/removedBy").asString());
 
     var removal = Map.of("path", team, "grantee", "user:ivan");
     ivan.post("/api/shares/remove", removal).expect(403);
@@ -134,7 +134,7 @@ class BrowsingApiTest {
     share(hana, team, "user:ivan", "writer").ok();
     mkdir(ivan, "/home/ivan", "trap").ok();
     var link = Map.of("path", "/home/ivan/trap", "days", 1, "password", "", "note", "");
-    String url = ivan.post("/api/links/create", link).ok().get("url").asText();
+    String url = ivan.post("/api/links/create", link).ok().get("url").asString();
     TestConsole visitor = shared.with("link." + url.substring(url.lastIndexOf('/') + 1));
     visitor.get("/api/visit").ok();
     assertEquals(1, done(ivan, false, team, item(ivan, "/home/ivan/trap")));
@@ -165,16 +165,16 @@ class BrowsingApiTest {
                 .toList());
     JsonNode first = alice.get("/api/files/list", "path", folder).ok();
     JsonNode second =
-        alice.get("/api/files/list", "path", folder, "after", first.get("next").asText()).ok();
+        alice.get("/api/files/list", "path", folder, "after", first.get("next").asString()).ok();
     assertFalse(first.get("sorted").asBoolean());
     assertEquals(
-        names.stream().sorted().toList().subList(100, 200), second.findValuesAsText("name"));
+        names.stream().sorted().toList().subList(100, 200), second.findValuesAsString("name"));
     assertEquals(
         names.reversed().subList(0, 100),
         alice
             .get("/api/files/list", "path", folder, "sort", "-name")
             .ok()
-            .findValuesAsText("name"));
+            .findValuesAsString("name"));
   }
 
   @Test
@@ -182,7 +182,7 @@ class BrowsingApiTest {
     String folder = space.fill("hostile", TestNamespace.HOSTILE_NAMES);
     List<Map<String, Object>> items = new ArrayList<>();
     for (String name : TestNamespace.HOSTILE_NAMES) {
-      assertTrue(search(alice, folder, name).ok().findValuesAsText("name").contains(name), name);
+      assertTrue(search(alice, folder, name).ok().findValuesAsString("name").contains(name), name);
       items.add(item(alice, folder + "/" + name));
     }
     JsonNode job = run(alice, false, other.fill("hostile", List.of()), items);
@@ -206,7 +206,7 @@ class BrowsingApiTest {
         var names = Map.of("folder", folder, "names", List.of("a.txt", "b.txt"));
         assertEquals(
             List.of(old),
-            alice.post("/api/moves/conflicts", names).ok().findValuesAsText("versionId"));
+            alice.post("/api/moves/conflicts", names).ok().findValuesAsString("versionId"));
         String edited = files.stat(to.write(name + "/a.txt", "edited")).versionId();
 
         assertEquals(0, done(alice, copy, folder, item(alice, source)));
@@ -329,7 +329,7 @@ class BrowsingApiTest {
   }
 
   private static String inode(TestConsole user, String path) throws IOException {
-    return user.get("/api/files/stat", "path", path).ok().get("inode").asText();
+    return user.get("/api/files/stat", "path", path).ok().get("inode").asString();
   }
 
   private static Map<String, Object> item(TestConsole user, String path) throws IOException {
@@ -354,12 +354,12 @@ class BrowsingApiTest {
       TestConsole user, boolean copy, String folder, List<Map<String, Object>> items)
       throws IOException {
     var request = Map.of("items", items, "folder", folder, "copy", copy);
-    String id = user.post("/api/moves/start", request).ok().get("id").asText();
+    String id = user.post("/api/moves/start", request).ok().get("id").asString();
     return await()
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> user.get("/api/moves/status", "id", id).ok(),
-            job -> !job.get("state").asText().equals("running"));
+            job -> !job.get("state").asString().equals("running"));
   }
 }

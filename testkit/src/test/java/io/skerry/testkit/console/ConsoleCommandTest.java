@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("e2e")
 @ExtendWith(SharedCluster.class)
@@ -62,12 +62,12 @@ class ConsoleCommandTest {
       assertNull(running.url().getFragment());
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       String first = Files.readString(file);
-      String session = client.logIn(URI.create(first.strip())).ok().get("token").asText();
+      String session = client.logIn(URI.create(first.strip())).ok().get("token").asString();
       var request =
           client
               .anonymous(running.url() + "api/session")
               .header("Authorization", "Bearer " + session);
-      assertEquals("alice", client.send(request).ok().get("user").asText());
+      assertEquals("alice", client.send(request).ok().get("user").asString());
 
       await().until(() -> !Files.readString(file).equals(first));
       client.logIn(URI.create(Files.readString(file).strip())).ok();
@@ -145,7 +145,7 @@ class ConsoleCommandTest {
           .atMost(Duration.ofMinutes(1))
           .until(() -> result.isDone() || out.toString(UTF_8).contains("}"));
       assertFalse(result.isDone(), () -> result.resultNow().err());
-      return URI.create(new ObjectMapper().readTree(out.toByteArray()).get("url").asText());
+      return URI.create(new ObjectMapper().readTree(out.toByteArray()).get("url").asString());
     }
 
     @Override

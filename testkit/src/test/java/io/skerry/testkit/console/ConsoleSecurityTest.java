@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class ConsoleSecurityTest {
@@ -176,7 +176,7 @@ class ConsoleSecurityTest {
     CliRun.ofNewOperator(cluster, home, "console-operator");
     Profile profile = new Profiles(new ProcessEnvironment(Map.of(), home, home)).defaultProfile();
     try (TestConsole operator = new TestConsole(profile.clientConfig(Optional.empty()))) {
-      assertEquals("operator", operator.get("/api/session").ok().get("role").asText());
+      assertEquals("operator", operator.get("/api/session").ok().get("role").asString());
       for (String page : List.of("accounts", "mirrors", "sync-jobs", "namespaces")) {
         operator.get("/api/" + page).ok();
       }

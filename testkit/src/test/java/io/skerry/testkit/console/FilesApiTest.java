@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skerry.client.AclEntry;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.EntryAttributes;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class FilesApiTest {
@@ -70,10 +70,10 @@ class FilesApiTest {
     space.write("diagnosed", "text");
     String path = space.path("diagnosed");
     JsonNode diagnosis = console.get("/api/files/diagnosis", "path", path).ok();
-    assertEquals("file", diagnosis.at("/subject/kind").asText());
-    assertEquals(path, diagnosis.at("/subject/id").asText());
+    assertEquals("file", diagnosis.at("/subject/kind").asString());
+    assertEquals(path, diagnosis.at("/subject/id").asString());
     assertEquals(4, diagnosis.at("/details/size").asInt());
-    assertEquals(NAMESPACE, diagnosis.at("/details/namespace/name").asText());
+    assertEquals(NAMESPACE, diagnosis.at("/details/namespace/name").asString());
     assertEquals("[]", diagnosis.at("/details/replicas/down").toString());
     assertTrue(diagnosis.get("healthy").asBoolean(), diagnosis::toString);
     console.get("/api/files/diagnosis", "path", path + "-missing").expect(404);
@@ -200,7 +200,7 @@ class FilesApiTest {
     byte[] data = new byte[(1 << 20) + 1];
     new Random(1).nextBytes(data);
     String version =
-        console.upload("/api/files/upload", data, "path", path).ok().get("versionId").asText();
+        console.upload("/api/files/upload", data, "path", path).ok().get("versionId").asString();
     files.attributes().setDefaultAcl(directory, List.of());
 
     console.upload("/api/files/upload", data, "path", path).expect(409);
@@ -272,14 +272,14 @@ class FilesApiTest {
 
     assertEquals(
         "@@ -1,2 +1,2 @@\n a\n-b\n+c\n",
-        diff(text, space.write("text/other", "a\nc\n")).get("text").asText());
-    assertEquals("equal", diff(text, text).get("kind").asText());
-    assertEquals("binary", diff(text, binary).get("kind").asText());
-    assertEquals("too-large", diff(text, large).get("kind").asText());
+        diff(text, space.write("text/other", "a\nc\n")).get("text").asString());
+    assertEquals("equal", diff(text, text).get("kind").asString());
+    assertEquals("binary", diff(text, binary).get("kind").asString());
+    assertEquals("too-large", diff(text, large).get("kind").asString());
     assertEquals(
-        "binary", console.get("/api/files/preview", "path", binary).ok().get("kind").asText());
+        "binary", console.get("/api/files/preview", "path", binary).ok().get("kind").asString());
     JsonNode preview = console.get("/api/files/preview", "path", large).ok();
-    assertEquals("x\n".repeat(3_000), preview.get("text").asText());
+    assertEquals("x\n".repeat(3_000), preview.get("text").asString());
     assertTrue(preview.get("truncated").asBoolean());
   }
 
@@ -289,12 +289,12 @@ class FilesApiTest {
     files.delete(space.write("versions/file", "second"));
 
     JsonNode once = console.get("/api/trash", "path", space.path("versions")).ok();
-    assertEquals(List.of("file"), once.findValuesAsText("name"));
+    assertEquals(List.of("file"), once.findValuesAsString("name"));
     assertEquals(1, files.trash().empty(space.path("versions")));
     JsonNode versioned = console.get("/api/trash", "path", space.path("versions")).ok();
-    assertEquals("file", versioned.at("/versioned/0/name").asText());
+    assertEquals("file", versioned.at("/versioned/0/name").asString());
     String oldest =
-        console.get("/api/versions", "path", path).ok().findValuesAsText("id").getLast();
+        console.get("/api/versions", "path", path).ok().findValuesAsString("id").getLast();
     console.post("/api/versions/restore", Map.of("path", path, "id", oldest)).ok();
     assertEquals("first", space.read("versions/file"));
     console.post("/api/trash/purge-versions", Map.of("path", path)).expect(409);
@@ -303,7 +303,7 @@ class FilesApiTest {
     console.post("/api/trash/empty", Map.of("path", space.path("versions"))).ok();
     assertEquals(
         List.of(),
-        console.get("/api/trash", "path", space.path("versions")).ok().findValuesAsText("name"));
+        console.get("/api/trash", "path", space.path("versions")).ok().findValuesAsString("name"));
   }
 
   @Test
@@ -318,13 +318,13 @@ class FilesApiTest {
     String frozen = space.path(".snapshots/monday/restored/file");
     assertEquals(
         inode(frozen),
-        console.get("/api/files/stat", "path", frozen).ok().get("inode").textValue());
+        console.get("/api/files/stat", "path", frozen).ok().get("inode").stringValue());
     replace(frozen, files.stat(frozen).versionId()).expect(409);
     assertTrue(
         console
             .get("/api/snapshots/diff", "namespace", NAMESPACE, "from", "monday")
             .ok()
-            .findValuesAsText("path")
+            .findValuesAsString("path")
             .contains(path));
 
     JsonNode preview = restore(console, "monday", space.path("restored"), true);
@@ -335,7 +335,8 @@ class FilesApiTest {
     assertEquals("old", space.read("restored/file"));
     assertEquals("new", space.read("outside"));
     assertEquals(
-        "new", space.read(".snapshots/" + done.get("safetySnapshot").asText() + "/restored/added"));
+        "new",
+        space.read(".snapshots/" + done.get("safetySnapshot").asString() + "/restored/added"));
 
     console.post("/api/snapshots/delete", snapshot).ok();
     assertFalse(files.exists(frozen));
@@ -347,13 +348,13 @@ class FilesApiTest {
       files.delete(space.write("trashed", text));
     }
     List<String> ids =
-        console.get("/api/trash", "path", "/" + NAMESPACE).ok().findValuesAsText("id");
+        console.get("/api/trash", "path", "/" + NAMESPACE).ok().findValuesAsString("id");
     assertEquals(
         ids.subList(1, ids.size()),
         console
             .get("/api/trash", "path", "/" + NAMESPACE, "after", ids.getFirst())
             .ok()
-            .findValuesAsText("id"));
+            .findValuesAsString("id"));
 
     console.post("/api/trash/purge", Map.of("namespace", NAMESPACE, "id", ids.get(1))).ok();
     untrash(ids.get(1), "").expect(404);
@@ -405,12 +406,13 @@ class FilesApiTest {
       bob.upload("/api/files/download", new byte[0], "path", path).expect(403);
       bob.post("/api/snapshots/delete", Map.of("namespace", NAMESPACE, "name", "private"))
           .expect(403);
-      assertEquals("failed", restore(bob, "private", "/" + NAMESPACE, false).get("state").asText());
+      assertEquals(
+          "failed", restore(bob, "private", "/" + NAMESPACE, false).get("state").asString());
     }
   }
 
   private static List<String> list(String path) throws IOException {
-    return console.get("/api/files/list", "path", path).ok().findValuesAsText("name");
+    return console.get("/api/files/list", "path", path).ok().findValuesAsString("name");
   }
 
   private static String inode(String path) throws IOException {
@@ -418,7 +420,7 @@ class FilesApiTest {
   }
 
   private static String effect(String path) throws IOException {
-    return console.get("/api/files/deletion-plan", "path", path).ok().get("effect").asText();
+    return console.get("/api/files/deletion-plan", "path", path).ok().get("effect").asString();
   }
 
   private static JsonNode diff(String oldPath, String path) throws IOException {
@@ -453,12 +455,12 @@ class FilesApiTest {
   private static JsonNode restore(TestConsole user, String snapshot, String path, boolean dryRun)
       throws IOException {
     var request = Map.of("snapshot", snapshot, "path", path, "dryRun", dryRun);
-    String id = user.post("/api/restores/start", request).ok().get("id").asText();
+    String id = user.post("/api/restores/start", request).ok().get("id").asString();
     return await()
         .atMost(TIMEOUT)
         .until(
             () -> user.get("/api/restores/status", "id", id).ok(),
-            job -> !job.get("state").asText().equals("running"));
+            job -> !job.get("state").asString().equals("running"));
   }
 
   private static void awaitInodes(TestNamespace namespace, long count) {
@@ -496,7 +498,7 @@ class FilesApiTest {
 
   private static InputStream startDownload(TestConsole user, String path) throws IOException {
     String url =
-        user.upload("/api/files/download", new byte[0], "path", path).ok().get("url").asText();
+        user.upload("/api/files/download", new byte[0], "path", path).ok().get("url").asString();
     return user.console().uri().resolve(url).toURL().openStream();
   }
 }

@@ -178,7 +178,7 @@ class FilesBrowserTest {
     assertEquals(
         TestNamespace.HOSTILE_NAMES.size(), links("innerText").stream().distinct().count());
     List<String> names =
-        console.get("/api/files/list", "path", folder).ok().findValuesAsText("name");
+        console.get("/api/files/list", "path", folder).ok().findValuesAsString("name");
     List<String> links = links("hash");
     for (int i = 0; i < names.size(); i++) {
       browser.open(links.get(i).substring("#/".length()));
@@ -203,7 +203,7 @@ class FilesBrowserTest {
             .upload("/api/files/download", new byte[0], "path", folder + "/page.html")
             .ok()
             .get("url")
-            .asText();
+            .asString();
     browser.driver().executeScript("location.href = arguments[0]", url);
     awaitFile(downloads.resolve("page.html"), page);
     assertNull(browser.driver().executeScript("return localStorage.executed"));

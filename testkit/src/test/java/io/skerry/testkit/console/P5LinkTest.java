@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewLink;
 import io.skerry.client.Skerry;
@@ -43,6 +41,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// P5: a share link gives anybody read access to its target and to nothing else, until it ends.
 /// `P5LinkScopeTest` covers path resolution.
@@ -104,13 +104,13 @@ class P5LinkTest {
                 "/api/links/create",
                 Map.of("path", tree.path("above/public"), "days", 1, "password", "", "note", ""))
             .ok();
-    assertTrue(created.get("url").asText().matches("http://[^/]+/#/link/[\\w-]{32}"));
-    TestConsole visitor = console.with(token(created.get("url").asText()));
+    assertTrue(created.get("url").asString().matches("http://[^/]+/#/link/[\\w-]{32}"));
+    TestConsole visitor = console.with(token(created.get("url").asString()));
 
     JsonNode view = visitor.get("/api/visit").ok();
-    JsonNode page = visitor.get("/api/visit/list", "path", view.get("root").asText()).ok();
-    assertEquals("/public", view.get("root").asText());
-    assertEquals(List.of("sub"), page.findValuesAsText("name"));
+    JsonNode page = visitor.get("/api/visit/list", "path", view.get("root").asString()).ok();
+    assertEquals("/public", view.get("root").asString());
+    assertEquals(List.of("sub"), page.findValuesAsString("name"));
     assertFalse(Pattern.compile("linked|above|alice").matcher(view + " " + page).find());
     assertEquals(large, read(visitor, "/public/sub/large"));
     assertEquals(
@@ -123,14 +123,14 @@ class P5LinkTest {
     visitor.get("/api/files/list", "path", "/public").expect(404);
 
     var ticket = visitor.upload("/api/files/download", new byte[0], "path", "/public/sub/large");
-    alice.post("/api/links/revoke", Map.of("id", created.get("id").asText())).ok();
+    alice.post("/api/links/revoke", Map.of("id", created.get("id").asString())).ok();
     await().until(() -> visitor.get("/api/visit").status() == 401);
-    visitor.send(visitor.anonymous(ticket.ok().get("url").asText())).expect(404);
+    visitor.send(visitor.anonymous(ticket.ok().get("url").asString())).expect(404);
   }
 
   private static List<String> zip(TestConsole visitor, String path) throws IOException {
     String url =
-        visitor.post("/api/files/zip", Map.of("paths", List.of(path))).ok().get("url").asText();
+        visitor.post("/api/files/zip", Map.of("paths", List.of(path))).ok().get("url").asString();
     byte[] archive = visitor.send(visitor.anonymous(url)).response().body();
     List<String> names = new ArrayList<>();
     try (var in = new ZipInputStream(new ByteArrayInputStream(archive))) {
@@ -149,7 +149,7 @@ class P5LinkTest {
     TestConsole late = visit(tree.files().shares().createLink(file, Duration.ofSeconds(2), "", ""));
     tree.files().rename(tree.write("one/report.tmp", "second"), file, /* replace= */ true);
 
-    assertEquals("second", read(visitor, visitor.get("/api/visit").ok().get("root").asText()));
+    assertEquals("second", read(visitor, visitor.get("/api/visit").ok().get("root").asString()));
     visitor.get("/api/visit", "path", "/link/other").expect(403);
     visitor.get("/api/visit/list", "path", "/link").expect(403);
     await().until(() -> late.get("/api/visit").status() == 401);
@@ -163,10 +163,10 @@ class P5LinkTest {
 
     for (String guess : List.of(token, token + '.' + "A".repeat(32))) {
       JsonNode refusal = console.with(guess).get("/api/visit").expect(401);
-      assertEquals("PASSWORD_REQUIRED", refusal.get("code").asText());
+      assertEquals("PASSWORD_REQUIRED", refusal.get("code").asString());
     }
     TestConsole visitor =
-        console.with(unlock(console, token, PASSWORD).call().ok().get("token").asText());
+        console.with(unlock(console, token, PASSWORD).call().ok().get("token").asString());
     assertEquals("content", read(visitor, "/link/locked"));
 
     try (TestSharedConsole second = new TestSharedConsole(cluster);
@@ -231,9 +231,9 @@ class P5LinkTest {
     String url = cli.succeed("share", "link", file, "--ttl", "2d", "--note", "for dave");
     assertEquals("content", read(console.with(token(url)), "/link/by command"));
     JsonNode listed = new ObjectMapper().readTree(cli.succeed("share", "links", file, "--json"));
-    assertEquals(List.of("for dave"), listed.findValuesAsText("note"));
+    assertEquals(List.of("for dave"), listed.findValuesAsString("note"));
     assertTrue(cli.run(List.of("share", "list", file)).err().contains("1 link gives access"));
-    cli.succeed("share", "revoke", listed.at("/0/id").asText());
+    cli.succeed("share", "revoke", listed.at("/0/id").asString());
     assertEquals("", cli.succeed("share", "links", file));
   }
 }

@@ -74,7 +74,7 @@ class P5SharedConsoleTest {
       admin.files().createDirectory("/console-own/secret", 0700);
       admin.files().setOwner("/console-own/secret", Optional.of("console-owner"), Optional.empty());
     }
-    assertEquals("console-other", other.get("/api/session").ok().get("user").asText());
+    assertEquals("console-other", other.get("/api/session").ok().get("user").asString());
     owner.get("/api/files/list", "path", "/console-own/secret").ok();
     other.get("/api/files/list", "path", "/console-own/secret").expect(403);
     for (var invited :
@@ -127,7 +127,7 @@ class P5SharedConsoleTest {
     laptop.succeed("join", link.substring(link.indexOf('=') + 1));
     TestConsole browser = console.signIn(laptop.succeed("console", "link").strip());
     TestConsole invited = console.signIn(console.invite("console-lost"));
-    assertEquals("console-lost", browser.get("/api/session").ok().get("user").asText());
+    assertEquals("console-lost", browser.get("/api/session").ok().get("user").asString());
     TestConsole spare = console.signIn(laptop.succeed("console", "link").strip());
     String newest = laptop.succeed("device", "list").lines().toList().getLast();
     laptop.succeed("device", "revoke", newest.substring(0, newest.indexOf(' ')));

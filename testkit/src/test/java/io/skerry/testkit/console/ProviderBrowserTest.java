@@ -45,7 +45,7 @@ class ProviderBrowserTest {
 
   private static void refusesAnAttackersResponse(
       Browser browser, TestSharedConsole console, MockProvider provider) throws IOException {
-    String url = console.with("").get("/api/sso/begin").ok().at("/authorization/url").asText();
+    String url = console.with("").get("/api/sso/begin").ok().at("/authorization/url").asString();
     Map<String, String> response = provider.logIn(url, "sso-mallory");
     String callback =
         "%s/login/callback?code=%s&state=%s"

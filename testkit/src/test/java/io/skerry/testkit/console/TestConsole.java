@@ -2,8 +2,6 @@ package io.skerry.testkit.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.Console;
@@ -19,6 +17,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A console in this JVM, and an HTTP client that is signed in to it.
 public final class TestConsole implements AutoCloseable {
@@ -64,7 +64,7 @@ public final class TestConsole implements AutoCloseable {
     Console console = new Console(skerry, config, ListenAddress.loopback());
     personal = Optional.of(new Personal(skerry, console));
     uri = console.uri();
-    session = logIn(console.newLoginUrl()).ok().get("token").asText();
+    session = logIn(console.newLoginUrl()).ok().get("token").asString();
   }
 
   /// Calls a shared console with a bearer token, which may be invalid.
@@ -113,7 +113,7 @@ public final class TestConsole implements AutoCloseable {
 
   /// Obtains a download ticket and uses it.
   Reply download(String path, String... query) throws IOException {
-    return send(anonymous(upload(path, new byte[0], query).ok().get("url").asText()));
+    return send(anonymous(upload(path, new byte[0], query).ok().get("url").asString()));
   }
 
   HttpRequest.Builder request(String path, String... query) {

@@ -50,7 +50,7 @@ public final class TestSharedConsole implements AutoCloseable {
 
   /// Returns a caller with the session of a one-time link.
   public TestConsole signIn(String link) throws IOException {
-    return with(with("").logIn(URI.create(link)).ok().get("token").asText());
+    return with(with("").logIn(URI.create(link)).ok().get("token").asString());
   }
 
   /// Returns a caller that presents this bearer token, and that is closed with the console.

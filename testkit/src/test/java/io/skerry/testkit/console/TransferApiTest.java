@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.client.AccessChanges;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Bob's only access to the namespace is the share `team`.
 @ExtendWith(SharedCluster.class)
@@ -75,7 +75,7 @@ class TransferApiTest {
     assertEquals(List.of("CREATED"), batch(alice, "alice", replacement));
     assertEquals(List.of("VERSION_CONFLICT"), batch(alice, "again", replacement));
     JsonNode plan = plan(bob, large, 3);
-    String version = plan.at("/existing/0/status/versionId").asText();
+    String version = plan.at("/existing/0/status/versionId").asString();
     bob.upload("/api/files/upload", "bob".getBytes(UTF_8), "path", large, "replace", version).ok();
 
     assertTrue(plan.get("versioned").asBoolean());
@@ -110,7 +110,7 @@ class TransferApiTest {
   @Test
   void planRevealsTheDigestOnlyToReaders() throws IOException {
     String path = space.write("team/digest", "abc");
-    assertTrue(plan(bob, path, 3).at("/existing/0/digest").asText().startsWith("ba7816bf8f01"));
+    assertTrue(plan(bob, path, 3).at("/existing/0/digest").asString().startsWith("ba7816bf8f01"));
     files.setMode(path, 0600);
     assertTrue(plan(bob, path, 3).at("/existing/0/digest").isNull());
     assertTrue(plan(bob, space.write("outside", "abc"), 3).at("/existing/0").isNull());
@@ -164,7 +164,7 @@ class TransferApiTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.files().quotas().set(folder, 9, 0);
       JsonNode early = piece(alice, folder + "/file", "t", 0, "").expect(507);
-      assertTrue(early.get("message").asText().endsWith("larger than the whole quota"));
+      assertTrue(early.get("message").asString().endsWith("larger than the whole quota"));
       admin.files().quotas().set(folder, 12, 0);
     }
 
@@ -246,7 +246,7 @@ class TransferApiTest {
 
   private static List<String> batch(TestConsole user, String content, Entry... entries)
       throws IOException {
-    return sendBatch(user, content, entries).ok().findValuesAsText("code");
+    return sendBatch(user, content, entries).ok().findValuesAsString("code");
   }
 
   private static TestConsole.Reply sendBatch(TestConsole user, String content, Entry... entries)
@@ -273,7 +273,7 @@ class TransferApiTest {
   }
 
   private static String zipUrl(TestConsole user, String... paths) throws IOException {
-    return user.post("/api/files/zip", Map.of("paths", paths)).ok().get("url").asText();
+    return user.post("/api/files/zip", Map.of("paths", paths)).ok().get("url").asString();
   }
 
   private static Map<String, String> zip(TestConsole user, String... paths) throws IOException {

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -25,6 +22,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The `show` commands display what the administration commands create, as text and as JSON.
 @ExtendWith(SharedCluster.class)
@@ -61,9 +61,9 @@ class ShowCommandsTest {
 
   @Test
   void tokenIsVisibleToOwnerAndAdministrators() throws IOException {
-    String id = json("--as bob token create access --note shown").at("/status/id").asText();
+    String id = json("--as bob token create access --note shown").at("/status/id").asString();
 
-    assertEquals("shown", json("--as bob token show " + id).get("note").asText());
+    assertEquals("shown", json("--as bob token show " + id).get("note").asString());
     assertTrue(text("token show " + id + " --user bob").endsWith("shown"));
     String error = runExpectingError("token show " + id);
     assertFalse(error.contains(id), error);
@@ -98,7 +98,7 @@ class ShowCommandsTest {
           .forEach(it -> fields.put(it[0], it[1]));
       List<String> table = NamespaceSetting.all().stream().map(NamespaceSetting::name).toList();
       assertEquals(table, List.copyOf(fields.keySet()), "give every setting a value above");
-      assertEquals(table, console.get("/api/namespaces/settings").ok().findValuesAsText("name"));
+      assertEquals(table, console.get("/api/namespaces/settings").ok().findValuesAsString("name"));
       console.post("/api/namespaces/update", Map.of("name", "tuned", "settings", fields)).ok();
       assertEquals(changed, settings("tuned"));
       assertTrue(
@@ -150,7 +150,7 @@ class ShowCommandsTest {
 
   @Test
   void showsServersOfEachRole() throws IOException {
-    assertEquals("metadata", json("node show m1").get("role").asText());
+    assertEquals("metadata", json("node show m1").get("role").asString());
     assertTrue(text("node show s1").contains("storage"));
   }
 

@@ -97,11 +97,10 @@ final class FailoverClients implements AutoCloseable {
       List<Future<?>> results = new ArrayList<>();
       for (Check check : checks) {
         results.add(
-            threads.submit(
-                () -> {
-                  check.run();
-                  return true;
-                }));
+            threads.submit(() -> {
+              check.run();
+              return true;
+            }));
       }
       assertAll(results.stream().map(it -> it::get));
     }
@@ -200,7 +199,7 @@ final class FailoverClients implements AutoCloseable {
         createDirectory(console.with(session), "by-session");
         createDirectory(console.signIn(console.invite("alice")), "by-sign-in");
         TestConsole visitor = console.with("link." + url.substring(url.lastIndexOf('/') + 1));
-        String shared = visitor.get("/api/visit").ok().get("root").asText();
+        String shared = visitor.get("/api/visit").ok().get("root").asString();
         assertContains("photos", visitor.get("/api/visit/list", "path", shared).ok());
       }
     };
@@ -245,12 +244,11 @@ final class FailoverClients implements AutoCloseable {
     await()
         .atMost(TwoSites.TIMEOUT)
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              String error = revoked.run(List.of("--timeout", "3", "ls", root)).err();
-              assertContains("no metadata server responded within 3 s", error);
-              return error.contains("the mirror partner, site b, does not accept this client");
-            });
+        .until(() -> {
+          String error = revoked.run(List.of("--timeout", "3", "ls", root)).err();
+          assertContains("no metadata server responded within 3 s", error);
+          return error.contains("the mirror partner, site b, does not accept this client");
+        });
     return true;
   }
 

@@ -4,8 +4,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The mirror commands, on a link `ID-a` between the namespaces `ID-a` and `ID-b` of one cluster.
 @Tag("e2e")
@@ -111,7 +111,7 @@ class MirrorCommandTest {
     text("mirror run --once");
     assertEquals(
         List.of("3600000", "3600000"),
-        json("mirror status ID-a").findValuesAsText("intervalMillis"));
+        json("mirror status ID-a").findValuesAsString("intervalMillis"));
     assertError(1, "mirror failover ID-a --namespace ID-b", "--yes");
     assertError(1, "mirror delete ID-a --namespace ID-b", "--yes");
     text("mirror delete ID-a --namespace ID-b --yes");
@@ -131,8 +131,8 @@ class MirrorCommandTest {
       text(
           "mirror resolve %s --keep %s"
               .formatted(
-                  conflict.get("copy").asText(),
-                  Path.of(conflict.get("path").asText()).getFileName()));
+                  conflict.get("copy").asString(),
+                  Path.of(conflict.get("path").asString()).getFileName()));
     }
     text("mirror run --once");
     assertEquals("", text("mirror conflicts /ID-b"));

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.LockSpec;
@@ -26,6 +24,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Executes the guide "Busy users and stuck clients" with default settings. Alice causes the load,
 /// and Bob holds a lock that she needs.
@@ -78,19 +78,18 @@ final class FairnessGuideTest {
     Contents.write(alice.files(), "/renders/frame", DATA);
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              Contents.overwrite(alice.files(), "/renders/frame", DATA);
-              Contents.read(alice.files(), "/renders/frame");
-              bob.files().stat("/demo");
-              JsonNode top = new ObjectMapper().readTree(cli.succeed("top", "--json"));
-              assertEquals(List.of("alice", "bob"), top.get("users").findValuesAsText("name"));
-              assertEquals("alice", top.at("/clients/0/client/user").asText());
-              assertEquals("renders", top.at("/namespaces/0/name").asText());
-              for (String list : List.of("users", "clients", "namespaces")) {
-                top.at("/" + list + "/0/rates").forEach(it -> assertTrue(it.asDouble() > 0));
-              }
-            });
+        .untilAsserted(() -> {
+          Contents.overwrite(alice.files(), "/renders/frame", DATA);
+          Contents.read(alice.files(), "/renders/frame");
+          bob.files().stat("/demo");
+          JsonNode top = new ObjectMapper().readTree(cli.succeed("top", "--json"));
+          assertEquals(List.of("alice", "bob"), top.get("users").findValuesAsString("name"));
+          assertEquals("alice", top.at("/clients/0/client/user").asString());
+          assertEquals("renders", top.at("/namespaces/0/name").asString());
+          for (String list : List.of("users", "clients", "namespaces")) {
+            top.at("/" + list + "/0/rates").forEach(it -> assertTrue(it.asDouble() > 0));
+          }
+        });
     Contents.overwrite(alice.files(), "/renders/frame", DATA);
     assertTrue(next(cli, "").contains("renders"));
     assertEquals(1, cli.run(List.of("--as", "alice", "top")).exitCode());

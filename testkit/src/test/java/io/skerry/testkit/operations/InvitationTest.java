@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -17,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Invites users and joins with the line that is printed.
 @ExtendWith(SharedCluster.class)
@@ -52,10 +52,10 @@ final class InvitationTest {
     assertTrue(again.err().contains("already exists"), again::toString);
     JsonNode invitation = new ObjectMapper().readTree(again.out());
     assertEquals("[\"authors\",\"printers\"]", invitation.get("groups").toString());
-    Instant expiry = Instant.parse(invitation.get("expires").asText());
+    Instant expiry = Instant.parse(invitation.get("expires").asString());
     assertTrue(expiry.isAfter(Instant.now().plus(Duration.ofDays(6))), expiry::toString);
 
-    String joined = admin.succeed("join", invitation.get("token").asText());
+    String joined = admin.succeed("join", invitation.get("token").asString());
     assertTrue(joined.contains("--as ivo sync add"), joined);
   }
 

@@ -4,8 +4,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Manages snapshots through the command line.
 @Tag("e2e")
@@ -49,7 +49,7 @@ class SnapshotManagementTest {
   void ownerManagesSnapshotsAndReadersListThem() throws IOException {
     text("--as admin namespace create managed --owner alice --mode 755");
     text("namespace grant managed everybody writer");
-    assertEquals("/managed/.snapshots/a", json("snapshot create managed a").get("path").asText());
+    assertEquals("/managed/.snapshots/a", json("snapshot create managed a").get("path").asString());
     assertFails("snapshot create /managed a", "/managed: Snapshot \"a\" already exists");
     assertFails("snapshot create managed a/b", "Invalid snapshot name");
     assertFails("snapshot create /managed/dir b", "not a namespace");
@@ -57,7 +57,7 @@ class SnapshotManagementTest {
     assertFails("--as bob snapshot delete managed a", "owner role");
     text("snapshot rename /managed/ a b");
     assertFails("snapshot delete managed a", "No such snapshot: \"a\"");
-    assertEquals(List.of("b"), json("--as bob snapshot list managed").findValuesAsText("name"));
+    assertEquals(List.of("b"), json("--as bob snapshot list managed").findValuesAsString("name"));
     text("chmod 700 /managed");
     assertFails("--as bob snapshot list managed", "Permission denied");
     text("snapshot delete managed b");
@@ -72,7 +72,8 @@ class SnapshotManagementTest {
     assertFails("--as admin snapshot lock held a --until 2099-02-30", "invalid time");
     text("--as admin snapshot lock held a --until 1d");
     text("--as admin snapshot lock held a --until 2099-01-01");
-    assertEquals("2099-01-01T00:00:00Z", json("snapshot list held").at("/0/lockedUntil").asText());
+    assertEquals(
+        "2099-01-01T00:00:00Z", json("snapshot list held").at("/0/lockedUntil").asString());
     assertFails("snapshot delete held a", "locked until 2099");
     assertFails("--as admin key erase held --confirm held", "locked until 2099");
   }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Tests file versions through the CLI and the library.
 @Tag("e2e")
@@ -67,10 +67,10 @@ final class VersionCommandsTest {
     put("bob", "/drafts/f", "a\nb\n");
     put("alice", "/drafts/f", "a\nc");
     JsonNode listed = new ObjectMapper().readTree(succeed("version list --json /drafts/f"));
-    assertEquals(List.of("alice", "bob"), listed.findValuesAsText("author"));
-    assertEquals(List.of("true", "false"), listed.findValuesAsText("current"));
-    String second = listed.get(0).get("id").textValue();
-    String first = listed.get(1).get("id").textValue();
+    assertEquals(List.of("alice", "bob"), listed.findValuesAsString("author"));
+    assertEquals(List.of("true", "false"), listed.findValuesAsString("current"));
+    String second = listed.get(0).get("id").stringValue();
+    String first = listed.get(1).get("id").stringValue();
 
     assertEquals("a\nb", succeed("version cat /drafts/f " + first));
     assertEquals(
@@ -126,7 +126,7 @@ final class VersionCommandsTest {
       assertTrue(succeed("version list /ledgers").endsWith("(deleted)"));
       assertTrue(succeed("version list /ledgers/d/").contains("e/"));
       JsonNode names = new ObjectMapper().readTree(succeed("version list --json /ledgers/d/e"));
-      assertEquals(List.of("f"), names.findValuesAsText("name"));
+      assertEquals(List.of("f"), names.findValuesAsString("name"));
       assertEquals(
           List.of(5L, 300_000L),
           files.versions().list(path).stream().map(VersionStatus::size).toList());
@@ -152,7 +152,7 @@ final class VersionCommandsTest {
             .readTree(succeed("version list --json /members/f"))
             .get(0)
             .get("id")
-            .textValue();
+            .stringValue();
 
     succeed("--as bob version restore /members/f " + id);
     assertEquals("bob:660", succeed("stat -c %U:%a /members/f"));
@@ -174,7 +174,7 @@ final class VersionCommandsTest {
             .readTree(succeed("version list --json " + file))
             .get(0)
             .get("id")
-            .textValue();
+            .stringValue();
 
     succeed("version restore " + file + " " + id);
     assertEquals("secret", succeed("cat " + file));

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Manages sync jobs through the command line, with the daemon on a thread.
 @Tag("e2e")
@@ -50,7 +50,7 @@ class ManagedJobsTest {
   @AfterEach
   void removeJobs() throws Exception {
     stopThreads();
-    json("sync list").findValuesAsText("name").forEach(name -> text("sync remove " + name));
+    json("sync list").findValuesAsString("name").forEach(name -> text("sync remove " + name));
   }
 
   private void stopThreads() throws InterruptedException {
@@ -91,18 +91,17 @@ class ManagedJobsTest {
   private void awaitState(String job, String state) {
     await()
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(
-            () -> {
-              JsonNode status = json("sync status " + job).get(0);
-              assertEquals(state, status.get("state").asText(), status.toString());
-            });
+        .untilAsserted(() -> {
+          JsonNode status = json("sync status " + job).get(0);
+          assertEquals(state, status.get("state").asString(), status.toString());
+        });
   }
 
   private String reportedState(String id) throws IOException {
     return json("sync status --all --as admin")
         .valueStream()
-        .filter(job -> job.at("/status/id").asText().equals(id))
-        .map(job -> job.at("/status/state").asText())
+        .filter(job -> job.at("/status/id").asString().equals(id))
+        .map(job -> job.at("/status/state").asString())
         .findFirst()
         .orElse("absent");
   }
@@ -120,10 +119,10 @@ class ManagedJobsTest {
     assertError(1, "sync pause b", "no such job");
     assertError(2, "sync --dry-run remove a", "remove");
     assertFalse(Files.exists(home.resolve("b")));
-    assertEquals(List.of("900000"), json("sync list").findValuesAsText("everyMillis"));
-    assertEquals("stopped", json("sync status link").at("/0/state").asText());
+    assertEquals(List.of("900000"), json("sync list").findValuesAsString("everyMillis"));
+    assertEquals("stopped", json("sync status link").at("/0/state").asString());
 
-    String id = json("sync pause ./a/").get("id").asText();
+    String id = json("sync pause ./a/").get("id").asString();
     assertEquals("paused", reportedState(id));
     assertError(1, "sync remove --as bob --id " + id, "no such job");
     text("sync remove --as admin --id " + id);
@@ -137,7 +136,7 @@ class ManagedJobsTest {
       port = socket.getLocalPort();
     }
     start("sync daemon --metrics-port " + port);
-    String id = json("sync add a /NS/a --as bob").get("id").asText();
+    String id = json("sync add a /NS/a --as bob").get("id").asString();
     awaitState("a", "idle");
     assertTrue(text("ls -l /NS/a/first --as bob").contains("bob"));
     assertError(1, "sync daemon", "already running");
@@ -178,7 +177,7 @@ class ManagedJobsTest {
     text("touch /NS/a/second");
     eventually(() -> text("sync status b").contains("has no sync state"));
     eventually(() -> Files.exists(home.resolve("a/second")));
-    assertTrue(json("sync status b").at("/0/lastSuccess").isTextual());
+    assertTrue(json("sync status b").at("/0/lastSuccess").isString());
 
     Files.delete(home.resolve("b")); // fails unless it is still empty
     Files.move(home.resolve("disk"), home.resolve("b"));
@@ -186,6 +185,6 @@ class ManagedJobsTest {
     assertTrue(Files.exists(home.resolve("b/second")));
     assertEquals("12345", text("cat /NS/a/first"));
     stopThreads();
-    assertEquals(List.of("stopped", "stopped"), json("sync status").findValuesAsText("state"));
+    assertEquals(List.of("stopped", "stopped"), json("sync status").findValuesAsString("state"));
   }
 }

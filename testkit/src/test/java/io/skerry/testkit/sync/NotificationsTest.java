@@ -3,7 +3,6 @@ package io.skerry.testkit.sync;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /// Runs the daemon as a process, with a script in place of `notify-send`.
 @Tag("e2e")
@@ -51,7 +51,7 @@ class NotificationsTest {
     }
     cli.succeed("sync", "a", root + "/a");
     String added = cli.succeed("sync", "add", "a", root + "/a", "--json");
-    jobId = new ObjectMapper().readTree(added).get("id").asText();
+    jobId = new ObjectMapper().readTree(added).get("id").asString();
   }
 
   @AfterEach

@@ -1,10 +1,5 @@
 package io.skerry.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.io.SerializedString;
 import io.skerry.client.FileStatus;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.SpaceStatus;
@@ -16,9 +11,7 @@ import io.skerry.client.admin.ReencryptionStatus;
 import io.skerry.client.spi.ControlCharacters;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.Secret;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +24,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
+import tools.jackson.core.json.JsonFactory;
 
 /// Writes values as JSON, with the conventions in `docs/reference/json.md`. A record becomes an
 /// object with one key per component. Thread-safe.
@@ -38,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Uses Jackson's streaming generator, because creating an `ObjectMapper` would slow the start of
 /// every command.
 public final class Json {
-  private static final JsonFactory FACTORY = new JsonFactory();
-  private static final CharacterEscapes ESCAPES = new TerminalEscapes();
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder().characterEscapes(new TerminalEscapes()).build();
 
   private final JsonGenerator out;
 
@@ -55,10 +54,8 @@ public final class Json {
   ///   key
   public static String text(Object value) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(text).setCharacterEscapes(ESCAPES)) {
+    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
       new Json(out).value(value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return text.toString();
   }
@@ -70,7 +67,7 @@ public final class Json {
 
   private record Extended(Record record, String key, Object value) {}
 
-  private void value(Object value) throws IOException {
+  private void value(Object value) {
     if (value instanceof Secret) {
       throw new IllegalStateException(value.getClass().getName() + " contains a secret");
     } else if (isText(value)) {
@@ -117,7 +114,7 @@ public final class Json {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private void optional(Optional<?> value) throws IOException {
+  private void optional(Optional<?> value) {
     if (value.isPresent()) {
       value(value.get());
     } else {
@@ -125,7 +122,7 @@ public final class Json {
     }
   }
 
-  private void number(double value) throws IOException {
+  private void number(double value) {
     if (Double.isFinite(value)) {
       out.writeNumber(value);
     } else {
@@ -133,7 +130,7 @@ public final class Json {
     }
   }
 
-  private void array(Collection<?> elements) throws IOException {
+  private void array(Collection<?> elements) {
     out.writeStartArray();
     for (Object element : elements) {
       value(element);
@@ -141,7 +138,7 @@ public final class Json {
     out.writeEndArray();
   }
 
-  private void object(Map<?, ?> map) throws IOException {
+  private void object(Map<?, ?> map) {
     out.writeStartObject();
     for (Map.Entry<?, ?> entry : map.entrySet()) {
       field(key(entry.getKey()), entry.getValue());
@@ -159,13 +156,13 @@ public final class Json {
     throw new IllegalStateException(key.getClass().getName() + " cannot be a JSON key");
   }
 
-  private void object(Record record) throws IOException {
+  private void object(Record record) {
     out.writeStartObject();
     fields(record);
     out.writeEndObject();
   }
 
-  private void fields(Record record) throws IOException {
+  private void fields(Record record) {
     if (record instanceof Extended extended) {
       fields(extended.record());
       field(extended.key(), extended.value());
@@ -178,7 +175,7 @@ public final class Json {
   }
 
   /// Adds values that a record computes, so that readers need not repeat the computation.
-  private void derivedFields(Record record) throws IOException {
+  private void derivedFields(Record record) {
     if (record instanceof FileStatus file) {
       field("versionId", file.versionId());
     } else if (record instanceof VersionStatus version) {
@@ -198,8 +195,8 @@ public final class Json {
     }
   }
 
-  private void field(String key, Object value) throws IOException {
-    out.writeFieldName(key);
+  private void field(String key, Object value) {
+    out.writeName(key);
     value(value);
   }
 

@@ -1,14 +1,7 @@
 package io.skerry.daemon.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.skerry.proto.types.Spelling;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.CharacterCodingException;
@@ -25,6 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLParser;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /// Binds a YAML file to a record whose components carry a {@link Key}. The keys of a section may be
 /// nested or dotted. The record's constructor may reject a combination of values by throwing
@@ -78,8 +80,8 @@ public final class ConfigBinder {
   /// @throws ConfigException if the text is invalid
   public static <T extends Record> T parse(Class<T> schema, String source, String text, Path base) {
     ConfigBinder binder = new ConfigBinder(source, base);
-    JsonFactory factory = source.endsWith(".json") ? new JsonFactory() : new YAMLFactory();
-    try (JsonParser parser = factory.createParser(text)) {
+    TokenStreamFactory factory = source.endsWith(".json") ? new JsonFactory() : yamlFactory();
+    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
       if (parser.nextToken() == null) {
         throw new ConfigException(source + ": the file is empty", null);
       }
@@ -88,14 +90,17 @@ public final class ConfigBinder {
         throw binder.error(parser, "only one YAML document is allowed");
       }
       return schema.cast(config);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
       // Indented lines of the message quote the input.
       String reason = String.valueOf(e.getOriginalMessage()).replaceAll("\n .*", "").strip();
       throw new ConfigException(source + line + ": invalid YAML: " + reason, e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
+  }
+
+  /// Uses YAML's core schema, in which `~` and an omitted value are also null.
+  private static TokenStreamFactory yamlFactory() {
+    return YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build();
   }
 
   /// A mapping that is being read: the whole file or one list entry.
@@ -104,7 +109,7 @@ public final class ConfigBinder {
   private record Mapping(
       String path, Map<String, ConfigKey> keys, Set<String> seen, Map<String, Object> values) {}
 
-  private Object readRecord(JsonParser parser, Class<?> schema, String path) throws IOException {
+  private Object readRecord(JsonParser parser, Class<?> schema, String path) {
     Map<String, ConfigKey> keys = schemas.computeIfAbsent(schema, _ -> new LinkedHashMap<>());
     if (keys.isEmpty()) {
       ConfigKey.allOf(schema).forEach(key -> keys.put(key.name(), key));
@@ -117,13 +122,13 @@ public final class ConfigBinder {
     return construct(schema, mapping.values(), "");
   }
 
-  private void readSection(JsonParser parser, Mapping mapping, String prefix) throws IOException {
+  private void readSection(JsonParser parser, Mapping mapping, String prefix) {
     if (parser.currentToken() != JsonToken.START_OBJECT) {
       throw error(
           parser, "expected a mapping of the form \"" + mapping.path() + prefix + "KEY: VALUE\"");
     }
     Set<String> valid = mapping.keys().keySet();
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = prefix + parser.currentName();
       String path = mapping.path() + name;
       ConfigKey key = mapping.keys().get(name);
@@ -147,7 +152,7 @@ public final class ConfigBinder {
     }
   }
 
-  private Object readValue(JsonParser parser, ConfigKey key, String path) throws IOException {
+  private Object readValue(JsonParser parser, ConfigKey key, String path) {
     if (key.type() != List.class || parser.currentToken() != JsonToken.START_ARRAY) {
       return wrap(key, readElement(parser, key, path));
     }
@@ -161,7 +166,7 @@ public final class ConfigBinder {
     return List.copyOf(elements);
   }
 
-  private Object readElement(JsonParser parser, ConfigKey key, String path) throws IOException {
+  private Object readElement(JsonParser parser, ConfigKey key, String path) {
     if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
       throw error(parser, path + ": YAML aliases are not supported");
     }
@@ -169,11 +174,11 @@ public final class ConfigBinder {
       return readRecord(parser, key.valueType(), path + '.');
     }
     JsonToken token = parser.currentToken();
-    if (!token.isScalarValue() || token == JsonToken.VALUE_NULL || parser.getText().isBlank()) {
+    if (!token.isScalarValue() || token == JsonToken.VALUE_NULL || parser.getString().isBlank()) {
       throw error(parser, path + ": must be a single, non-empty value");
     }
     try {
-      return key.parse(parser.getText(), base);
+      return key.parse(parser.getString(), base);
     } catch (IllegalArgumentException e) {
       throw error(parser, path + ": " + e.getMessage());
     }

@@ -3,19 +3,17 @@ package io.skerry.daemon.runtime;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /// Formats a log event as one flat JSON object on one line: `timestamp` (RFC 3339, UTC), `level`,
 /// `logger`, `thread`, `message`, `exception` if there is one, and the event's key-value pairs.
@@ -24,17 +22,17 @@ import org.slf4j.event.KeyValuePair;
 /// forge a record or a field. A key that is already in use gets a `_` prefix. Thread-safe.
 public final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
   private static final JsonFactory JSON =
-      new JsonFactoryBuilder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+      JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
   private static final DateTimeFormatter TIMESTAMP =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   @Override
   public String doLayout(ILoggingEvent event) {
     StringWriter line = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(line)) {
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
       json.writeStartObject();
       for (Map.Entry<String, Object> field : fields(event).entrySet()) {
-        json.writeFieldName(field.getKey());
+        json.writeName(field.getKey());
         switch (field.getValue()) {
           case null -> json.writeNull();
           case Integer value -> json.writeNumber(value);
@@ -45,8 +43,6 @@ public final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
         }
       }
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return line + "\n";
   }

@@ -1,6 +1,5 @@
 package io.skerry.daemon.runtime;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -14,6 +13,7 @@ import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Unauthenticated HTTP server for monitoring, intended for a loopback address. `GET /health`
 /// returns JSON, `/metrics` returns the Prometheus text format, and `/livez` and `/readyz` are

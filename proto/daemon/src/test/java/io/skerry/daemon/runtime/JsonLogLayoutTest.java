@@ -11,13 +11,13 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 final class JsonLogLayoutTest {
   @Test
@@ -41,10 +41,10 @@ final class JsonLogLayoutTest {
     assertTrue(line.matches("[ -~]+\n"), line);
     assertTrue(line.startsWith("{\"timestamp\":\"1970-01-01T00:00:00.000Z\","), line);
     JsonNode json = new JsonMapper().readTree(line);
-    assertEquals(hostile, json.path("message").asText());
-    assertEquals(hostile, json.path("what").asText());
-    assertTrue(json.path("exception").asText().contains(hostile));
-    assertEquals("WARN", json.path("level").asText());
+    assertEquals(hostile, json.path("message").asString());
+    assertEquals(hostile, json.path("what").asString());
+    assertTrue(json.path("exception").asString().contains(hostile));
+    assertEquals("WARN", json.path("level").asString());
     assertEquals(2, json.path("_level").intValue());
     assertTrue(json.path("error").isNull());
     assertFalse(json.has("who"));

@@ -2,12 +2,11 @@ package io.skerry.console.http;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.EnumNamingStrategies;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Reads request bodies into records, with the enum labels that responses use. Input must have
 /// exactly the record's fields, none of them null.
@@ -16,9 +15,9 @@ public final class JsonCodec {
       JsonMapper.builder()
           .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
           .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+          .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
           .build();
 
   private JsonCodec() {}
@@ -31,10 +30,9 @@ public final class JsonCodec {
       if (value != null) {
         return value;
       }
-    } catch (IOException e) {
-      if (e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()) {
-        problem =
-            "Missing, unknown or invalid field: " + mapping.getPath().getFirst().getFieldName();
+    } catch (JacksonException e) {
+      if (!e.getPath().isEmpty()) {
+        problem = "Missing, unknown or invalid field: " + e.getPath().getFirst().getPropertyName();
       }
     }
     throw ApiException.badRequest(problem);

@@ -1,11 +1,7 @@
 package io.skerry.s3.auth;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
-import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,11 +11,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The signed document that says which uploads a POST form permits.
 public final class PostPolicy {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> EXEMPT =
       Set.of("awsaccesskeyid", "policy", "signature", "x-amz-signature");
 
@@ -45,8 +43,8 @@ public final class PostPolicy {
     JsonNode document;
     try {
       document = JSON.readTree(Base64.getMimeDecoder().decode(base64));
-      expiration = Instant.parse(document.path("expiration").asText());
-    } catch (IOException | IllegalArgumentException | DateTimeException e) {
+      expiration = Instant.parse(document.path("expiration").asString());
+    } catch (JacksonException | IllegalArgumentException | DateTimeException e) {
       throw invalid("The policy must be base64-encoded JSON with an ISO 8601 expiration.");
     }
     if (!document.path("conditions").isArray() || document.size() != 2) {
@@ -83,10 +81,10 @@ public final class PostPolicy {
   }
 
   private static String text(JsonNode node) throws S3Exception {
-    if (!node.isValueNode()) {
+    if (!node.isValueNode() || node.isNull()) {
       throw invalid(node + " must be a string or a number.");
     }
-    return node.asText();
+    return node.asString();
   }
 
   private static String lowercase(String text) {
