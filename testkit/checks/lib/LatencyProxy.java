@@ -43,11 +43,10 @@ final class LatencyProxy {
     BlockingQueue<Packet> queue = new ArrayBlockingQueue<>(1_024);
     Thread out = Thread.ofPlatform().start(() -> deliver(queue, to));
     Thread.ofPlatform()
-        .start(
-            () -> {
-              read(from, queue, nanos, megabits);
-              out.interrupt();
-            });
+        .start(() -> {
+          read(from, queue, nanos, megabits);
+          out.interrupt();
+        });
   }
 
   private static void read(Socket from, BlockingQueue<Packet> queue, long nanos, long megabits) {

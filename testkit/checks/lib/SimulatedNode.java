@@ -205,11 +205,10 @@ final class SimulatedNode implements HeartbeatClient.Handler, MembershipView, Re
         .node(source.capability().capability().node())
         .filter(node -> node.store.find(key).isPresent())
         .flatMap(SimulatedNode::serving)
-        .filter(
-            it ->
-                it.checkCapability(
-                        source.capability(), ChunkOperation.READ, principal, System.nanoTime())
-                    .isEmpty())
+        .filter(it ->
+            it.checkCapability(
+                    source.capability(), ChunkOperation.READ, principal, System.nanoTime())
+                .isEmpty())
         .isPresent();
   }
 

@@ -135,10 +135,9 @@ final class StretchedSites {
     await("the tie-breaker to hand over", () -> !leaders().contains("m3"));
     require(
         admin.cluster().health().problems().stream()
-            .anyMatch(
-                it ->
-                    it.code() == ProblemCode.SITE_GUARANTEE_REDUCED
-                        && it.description().contains("site " + site + " is down")),
+            .anyMatch(it ->
+                it.code() == ProblemCode.SITE_GUARANTEE_REDUCED
+                    && it.description().contains("site " + site + " is down")),
         "health does not report the reduced guarantee");
     verify(site.equals("a") ? "b" : "a");
     signal(servers, "KILL");
@@ -164,10 +163,9 @@ final class StretchedSites {
         "the guarantee to return",
         () ->
             admin.cluster().health().activities().stream()
-                .anyMatch(
-                    it ->
-                        it.code() == NoticeCode.SITE_GUARANTEE
-                            && !it.description().contains("except")));
+                .anyMatch(it ->
+                    it.code() == NoticeCode.SITE_GUARANTEE
+                        && !it.description().contains("except")));
     System.out.printf(
         "the guarantee returned %.1f s after the restart%n", (System.nanoTime() - start) / 1e9);
   }

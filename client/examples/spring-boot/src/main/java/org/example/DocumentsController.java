@@ -35,14 +35,13 @@ class DocumentsController {
 
   @PutMapping
   Mono<Void> put(@PathVariable String name, @RequestBody byte[] content) {
-    return blocking(
-        () -> {
-          var options = CreateOptions.defaults().overwriting();
-          try (var out = skerry.files().create(directory + "/" + name, options)) {
-            out.write(content);
-          }
-          return null;
-        });
+    return blocking(() -> {
+      var options = CreateOptions.defaults().overwriting();
+      try (var out = skerry.files().create(directory + "/" + name, options)) {
+        out.write(content);
+      }
+      return null;
+    });
   }
 
   @GetMapping

@@ -68,13 +68,12 @@ public final class StandaloneServer implements AutoCloseable {
     startNode(metadataNode());
     // Only a new gateway delays readiness, because keys are printed with its registered endpoint.
     List<EmbeddedGateway> first = new LocalGateway(layout).hasIdentity() ? List.of() : gateways;
-    directory.startNodes(
-        node -> {
-          if (node.role() == ServerRole.STORAGE) { // the cluster can now issue identities
-            first.forEach(EmbeddedGateway::start);
-          }
-          startNode(node);
-        });
+    directory.startNodes(node -> {
+      if (node.role() == ServerRole.STORAGE) { // the cluster can now issue identities
+        first.forEach(EmbeddedGateway::start);
+      }
+      startNode(node);
+    });
     if (running.size() == 1) {
       throw ProvisionException.refusal(
           RefusalCode.NODE_REMOVED,
@@ -148,16 +147,15 @@ public final class StandaloneServer implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("metadata-monitor")
-        .start(
-            () -> {
-              Throwable cause = failure.join();
-              if (layout.isRemoved(node.name())) {
-                stopRemoved(node, server);
-              } else {
-                LOG.error("the metadata server has failed", cause);
-                onFailure.accept(node.name() + ": " + Daemon.describe(cause));
-              }
-            });
+        .start(() -> {
+          Throwable cause = failure.join();
+          if (layout.isRemoved(node.name())) {
+            stopRemoved(node, server);
+          } else {
+            LOG.error("the metadata server has failed", cause);
+            onFailure.accept(node.name() + ": " + Daemon.describe(cause));
+          }
+        });
   }
 
   private void startStorage(LocalNode node) throws StartRefusedException {

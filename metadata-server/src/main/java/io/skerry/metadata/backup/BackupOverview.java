@@ -49,9 +49,8 @@ public record BackupOverview(
     ExternalStore store =
         select(rows, Backup.class).stream()
             .filter(it -> it.id() == backup.header().id())
-            .flatMap(
-                own ->
-                    select(rows, ExternalStore.class).stream().filter(it -> it.id() == own.store()))
+            .flatMap(own ->
+                select(rows, ExternalStore.class).stream().filter(it -> it.id() == own.store()))
             .findFirst()
             .orElseThrow(() -> new IOException("the backup contains no file data"));
     return new BackupOverview(
@@ -71,12 +70,8 @@ public record BackupOverview(
         nodes.stream().filter(it -> it.role() == Role.STORAGE && !it.isRemoved()).count() == 1;
     peers.forEach(peer -> reserved.add(peer.name()));
     nodes.stream()
-        .filter(
-            node ->
-                !standalone
-                    || node.role() != role
-                    || node.isRemoved()
-                    || node.revokedAtMillis() != 0)
+        .filter(node ->
+            !standalone || node.role() != role || node.isRemoved() || node.revokedAtMillis() != 0)
         .forEach(node -> reserved.add(node.name()));
     return Stream.iterate(1, number -> number + 1)
         .map(number -> role.label().substring(0, 1) + number)

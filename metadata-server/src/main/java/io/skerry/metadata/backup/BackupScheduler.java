@@ -64,10 +64,9 @@ public final class BackupScheduler {
               .filter(it -> it.store() == store)
               .filter(it -> store == 0 ? it.isScheduled() : it.isStartedBySchedule())
               .limit(1)
-              .noneMatch(
-                  it ->
-                      it.isUnfinishedInStore()
-                          || Math.abs(nowMillis - it.createdAtMillis()) < intervalMillis);
+              .noneMatch(it ->
+                  it.isUnfinishedInStore()
+                      || Math.abs(nowMillis - it.createdAtMillis()) < intervalMillis);
     }
   }
 
@@ -168,16 +167,15 @@ public final class BackupScheduler {
         stalled
             ? Optional.of("has been running for over an hour")
             : failure.map(it -> "failed: " + it.reason());
-    return symptom.map(
-        it ->
-            new HealthProblem(
-                ProblemCode.SCHEDULED_BACKUP_FAILING,
-                Subject.of(Subject.Kind.SCHEDULED_BACKUPS),
-                List.of(Subject.metadataServer(server)),
-                "the backup to %s:%s %s".formatted(server, directory.path(), it),
-                "a failed backup is retried within five minutes; earlier backups are kept",
-                "check that the directory (backupDir in metadata.yaml) is mounted and writable and"
-                    + " has free space, and that every metadata group has a quorum"));
+    return symptom.map(it ->
+        new HealthProblem(
+            ProblemCode.SCHEDULED_BACKUP_FAILING,
+            Subject.of(Subject.Kind.SCHEDULED_BACKUPS),
+            List.of(Subject.metadataServer(server)),
+            "the backup to %s:%s %s".formatted(server, directory.path(), it),
+            "a failed backup is retried within five minutes; earlier backups are kept",
+            "check that the directory (backupDir in metadata.yaml) is mounted and writable and"
+                + " has free space, and that every metadata group has a quorum"));
   }
 
   static HealthProblem storeProblem(String symptom) {
@@ -196,13 +194,12 @@ public final class BackupScheduler {
   }
 
   private State state() {
-    return root.readApplied(
-        view ->
-            new State(
-                TimeUnit.SECONDS.toMillis(view.counter(Counter.Kind.BACKUP_INTERVAL, 0)),
-                (int) view.counter(Counter.Kind.BACKUP_STORE, 0),
-                view.scanAll(Backup.all()),
-                view.counter(Counter.Kind.BACKUP, 0)));
+    return root.readApplied(view ->
+        new State(
+            TimeUnit.SECONDS.toMillis(view.counter(Counter.Kind.BACKUP_INTERVAL, 0)),
+            (int) view.counter(Counter.Kind.BACKUP_STORE, 0),
+            view.scanAll(Backup.all()),
+            view.counter(Counter.Kind.BACKUP, 0)));
   }
 
   static String reason(Exception e) {

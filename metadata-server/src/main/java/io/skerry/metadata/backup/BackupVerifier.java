@@ -122,11 +122,10 @@ public final class BackupVerifier {
     String description =
         place
             .pack()
-            .map(
-                pack ->
-                    missing.contains(pack)
-                        ? "%s, with %d chunk(s), is missing".formatted(StoreKeys.pack(pack), chunks)
-                        : "%s has %d corrupt chunk(s)".formatted(StoreKeys.pack(pack), chunks))
+            .map(pack ->
+                missing.contains(pack)
+                    ? "%s, with %d chunk(s), is missing".formatted(StoreKeys.pack(pack), chunks)
+                    : "%s has %d corrupt chunk(s)".formatted(StoreKeys.pack(pack), chunks))
             .orElse(chunks + " chunk(s) were already lost when the backup was taken");
     return new Damage(place.namespace().name(), place.pack(), description);
   }

@@ -189,10 +189,9 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
     int nextEpoch = group.epoch() + 1;
     List<PlacementGroup.Member> members =
         group.members().stream()
-            .map(
-                member ->
-                    new PlacementGroup.Member(
-                        member.node(), PlacementGroup.State.BACKFILLING, nextEpoch))
+            .map(member ->
+                new PlacementGroup.Member(
+                    member.node(), PlacementGroup.State.BACKFILLING, nextEpoch))
             .toList();
     return group.withMembers(members);
   }

@@ -103,11 +103,10 @@ public final class StoreBackupRunner {
   /// Returns why an unfinished backup is making no progress.
   public Optional<String> problem(Backup backup) {
     return Optional.ofNullable(progress.get(backup.id()))
-        .flatMap(
-            it ->
-                it.failure()
-                    .or(() -> it.isUploading() ? obstacles.find(backup.store()) : Optional.empty())
-                    .or(it::stall));
+        .flatMap(it ->
+            it.failure()
+                .or(() -> it.isUploading() ? obstacles.find(backup.store()) : Optional.empty())
+                .or(it::stall));
   }
 
   /// Reports a scheduled backup that is making no progress.
@@ -165,10 +164,9 @@ public final class StoreBackupRunner {
       try (View view = group.appliedView()) {
         for (TierTotal tier : StoreBacklog.tiers(view, store)) {
           firstAwaited(view, tier, store)
-              .map(
-                  chunk ->
-                      new StoreBackupProgress.Awaited(
-                          chunk.committedAtMillis(), ChunkAvailability.awaitedNodes(view, chunk)))
+              .map(chunk ->
+                  new StoreBackupProgress.Awaited(
+                      chunk.committedAtMillis(), ChunkAvailability.awaitedNodes(view, chunk)))
               .ifPresent(candidates::add);
         }
       }
@@ -261,10 +259,9 @@ public final class StoreBackupRunner {
     long startNanos = System.nanoTime();
     while (true) {
       Optional<Boolean> awaited =
-          replica.readApplied(
-              view ->
-                  view.get(Chunk.key(id))
-                      .map(chunk -> CopiedView.awaitsCopy(view, chunk, backup.store())));
+          replica.readApplied(view ->
+              view.get(Chunk.key(id))
+                  .map(chunk -> CopiedView.awaitsCopy(view, chunk, backup.store())));
       if (awaited.equals(Optional.of(false))) {
         return true;
       }

@@ -63,13 +63,12 @@ final class BackupRows {
   static Row pins(BackupPinsRow r) {
     return new BackupPins(
         r.getPinsList().stream()
-            .map(
-                pin ->
-                    new BackupPins.Pin(
-                        pin.getBackup(),
-                        new ChunkId(pin.getHigh(), pin.getLow()),
-                        pin.getStore(),
-                        pin.getRetainsChunks()))
+            .map(pin ->
+                new BackupPins.Pin(
+                    pin.getBackup(),
+                    new ChunkId(pin.getHigh(), pin.getLow()),
+                    pin.getStore(),
+                    pin.getRetainsChunks()))
             .toList());
   }
 

@@ -31,13 +31,12 @@ final class ChunkRows {
     r.partOf().ifPresent(parent -> row.setParentHigh(parent.high()).setParentLow(parent.low()));
     r.copies().forEach(copy -> row.addCopies(StoreRows.message(copy)));
     r.secondaries()
-        .forEach(
-            it ->
-                row.addSecondaries(
-                    SecondaryRow.newBuilder()
-                        .setPg(it.pg())
-                        .setEpoch(it.epoch())
-                        .setBackup(it.backup())));
+        .forEach(it ->
+            row.addSecondaries(
+                SecondaryRow.newBuilder()
+                    .setPg(it.pg())
+                    .setEpoch(it.epoch())
+                    .setBackup(it.backup())));
     return row.setHigh(r.id().high())
         .setStoredBytes(r.storedBytes() == r.length() ? 0 : r.storedBytes())
         .setLow(r.id().low())

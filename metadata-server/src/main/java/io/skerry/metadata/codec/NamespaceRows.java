@@ -31,11 +31,10 @@ final class NamespaceRows {
     NamespaceRow.Builder row = NamespaceRow.newBuilder();
     r.policy().erasureRule().ifPresent(rule -> setErasureRule(row, rule));
     r.tiering()
-        .ifPresent(
-            it ->
-                row.setStore(it.store())
-                    .setStoreName(it.storeName())
-                    .setKeepLocalSeconds(it.keepLocal().map(Duration::toSeconds).orElse(-1L)));
+        .ifPresent(it ->
+            row.setStore(it.store())
+                .setStoreName(it.storeName())
+                .setKeepLocalSeconds(it.keepLocal().map(Duration::toSeconds).orElse(-1L)));
     r.replicaSchedule()
         .ifPresent(it -> row.addAllReplicaSchedule(List.of(it.hourly(), it.daily(), it.weekly())));
     if (!r.roles().equals(Roles.OPEN)) {
@@ -99,9 +98,8 @@ final class NamespaceRows {
             r.getChunkBytes(),
             r.getInlineBytes(),
             Compression.ofNumber(r.getCompression())
-                .orElseThrow(
-                    () ->
-                        new IllegalArgumentException("unknown compression " + r.getCompression())),
+                .orElseThrow(() ->
+                    new IllegalArgumentException("unknown compression " + r.getCompression())),
             r.getDataShards() == 0
                 ? Optional.empty()
                 : Optional.of(

@@ -57,13 +57,12 @@ final class ObjectRows {
 
   private static List<PartRunRow> encodeRuns(List<ObjectAttributes.PartRun> runs) {
     return runs.stream()
-        .map(
-            it ->
-                PartRunRow.newBuilder()
-                    .setSize(it.size())
-                    .setCount(it.count())
-                    .setChecksum(it.checksum())
-                    .build())
+        .map(it ->
+            PartRunRow.newBuilder()
+                .setSize(it.size())
+                .setCount(it.count())
+                .setChecksum(it.checksum())
+                .build())
         .toList();
   }
 
@@ -98,15 +97,14 @@ final class ObjectRows {
   static MessageLite message(MultipartUpload r) {
     var row = MultipartUploadRow.newBuilder();
     r.completion()
-        .ifPresent(
-            it ->
-                row.getCompletionBuilder()
-                    .setEtag(it.etag())
-                    .setChecksum(it.checksum())
-                    .setInode(it.inode())
-                    .setOffset(it.offset())
-                    .addAllParts(encodeRuns(it.parts()))
-                    .addAllResult(it.result()));
+        .ifPresent(it ->
+            row.getCompletionBuilder()
+                .setEtag(it.etag())
+                .setChecksum(it.checksum())
+                .setInode(it.inode())
+                .setOffset(it.offset())
+                .addAllParts(encodeRuns(it.parts()))
+                .addAllResult(it.result()));
     return row.setNamespace(r.id().namespace())
         .setBucket(r.id().bucket().value())
         .setObjectKey(r.id().objectKey())
@@ -131,15 +129,14 @@ final class ObjectRows {
         r.getChecksumAlgorithm(),
         Optional.of(r.getCompletion())
             .filter(_ -> r.hasCompletion())
-            .map(
-                it ->
-                    new MultipartUpload.Completion(
-                        it.getEtag(),
-                        it.getChecksum(),
-                        it.getInode(),
-                        it.getOffset(),
-                        decodeRuns(it.getPartsList()),
-                        it.getResultList())));
+            .map(it ->
+                new MultipartUpload.Completion(
+                    it.getEtag(),
+                    it.getChecksum(),
+                    it.getInode(),
+                    it.getOffset(),
+                    decodeRuns(it.getPartsList()),
+                    it.getResultList())));
   }
 
   static MessageLite message(UploadPart r) {

@@ -80,28 +80,26 @@ public final class RollbackRows {
 
   private static List<RevocationRow> messages(List<RevocationEntry> entries) {
     return entries.stream()
-        .map(
-            it ->
-                RevocationRow.newBuilder()
-                    .setTimeline(it.timeline())
-                    .setNumber(it.number())
-                    .setAdministrative(it.administrative())
-                    .setRemedy(it.remedy())
-                    .setSetting(it.setting())
-                    .build())
+        .map(it ->
+            RevocationRow.newBuilder()
+                .setTimeline(it.timeline())
+                .setNumber(it.number())
+                .setAdministrative(it.administrative())
+                .setRemedy(it.remedy())
+                .setSetting(it.setting())
+                .build())
         .toList();
   }
 
   private static List<RevocationEntry> revocations(List<RevocationRow> rows) {
     return rows.stream()
-        .map(
-            r ->
-                new RevocationEntry(
-                    r.getTimeline(),
-                    r.getNumber(),
-                    r.getAdministrative(),
-                    r.getRemedy(),
-                    r.getSetting()))
+        .map(r ->
+            new RevocationEntry(
+                r.getTimeline(),
+                r.getNumber(),
+                r.getAdministrative(),
+                r.getRemedy(),
+                r.getSetting()))
         .toList();
   }
 }

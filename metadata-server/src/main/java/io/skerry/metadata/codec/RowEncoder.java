@@ -432,11 +432,10 @@ final class RowEncoder {
         PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setReplicas(r.replicas());
     row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().replicaSites());
     r.stripeConstraint()
-        .ifPresent(
-            constraint ->
-                row.addAllStripeSites(constraint.sites().replicaSites())
-                    .setStripeDataShards(constraint.scheme().data())
-                    .setStripeParityShards(constraint.scheme().parity()));
+        .ifPresent(constraint ->
+            row.addAllStripeSites(constraint.sites().replicaSites())
+                .setStripeDataShards(constraint.scheme().data())
+                .setStripeParityShards(constraint.scheme().parity()));
     for (PlacementGroup.Member member : r.members()) {
       row.addNodes(member.node()).addStates(member.state().number()).addStateEpochs(member.since());
     }

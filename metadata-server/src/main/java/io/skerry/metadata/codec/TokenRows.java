@@ -128,12 +128,11 @@ final class TokenRows {
 
   static List<CredentialSourceRow> sourceRows(Map<Integer, String> sources) {
     return sources.entrySet().stream()
-        .map(
-            it ->
-                CredentialSourceRow.newBuilder()
-                    .setNamespace(it.getKey())
-                    .setPartner(it.getValue())
-                    .build())
+        .map(it ->
+            CredentialSourceRow.newBuilder()
+                .setNamespace(it.getKey())
+                .setPartner(it.getValue())
+                .build())
         .toList();
   }
 
@@ -188,10 +187,9 @@ final class TokenRows {
             .setSecret(ByteString.fromHex(link.hash()))
             .setFileName(link.file().map(Name::value).orElse(""));
     link.password()
-        .ifPresent(
-            it ->
-                row.setPasswordSalt(ByteString.fromHex(it.salt()))
-                    .setPasswordHash(ByteString.fromHex(it.hash())));
+        .ifPresent(it ->
+            row.setPasswordSalt(ByteString.fromHex(it.salt()))
+                .setPasswordHash(ByteString.fromHex(it.hash())));
     return row;
   }
 

@@ -225,12 +225,11 @@ public final class OpenFileTable implements OpenFileLeases {
     long now = nanoClock.getAsLong();
     Map<Long, Integer> counts = new HashMap<>();
     for (Map<Long, Lease> holders : files.values()) {
-      holders.forEach(
-          (session, lease) -> {
-            if (!lease.closed() && lease.untilNanos() - now > 0) {
-              counts.merge(session, 1, Integer::sum);
-            }
-          });
+      holders.forEach((session, lease) -> {
+        if (!lease.closed() && lease.untilNanos() - now > 0) {
+          counts.merge(session, 1, Integer::sum);
+        }
+      });
     }
     return counts;
   }
@@ -256,33 +255,29 @@ public final class OpenFileTable implements OpenFileLeases {
   /// @param isSilent whether a session exists but its client has not been heard from lately
   public void sweep(LongPredicate isSilent) {
     long now = nanoClock.getAsLong();
-    lapsed.replaceAll(
-        (_, it) ->
-            it.resumedNanos().isPresent() || isSilent.test(it.session())
-                ? it
-                : new Lapse(it.session(), it.sinceNanos(), OptionalLong.of(now)));
+    lapsed.replaceAll((_, it) ->
+        it.resumedNanos().isPresent() || isSilent.test(it.session())
+            ? it
+            : new Lapse(it.session(), it.sinceNanos(), OptionalLong.of(now)));
     // A client that has resumed gets one TTL to renew its files.
     lapsed
         .values()
-        .removeIf(
-            it ->
-                now - it.sinceNanos() >= MAX_LAPSE.toNanos()
-                    || now - it.resumedNanos().orElse(now) >= ttl.toNanos());
+        .removeIf(it ->
+            now - it.sinceNanos() >= MAX_LAPSE.toNanos()
+                || now - it.resumedNanos().orElse(now) >= ttl.toNanos());
     oldKeyWriters.values().removeIf(until -> until - now <= 0);
     chunks.values().removeIf(until -> until - now <= 0);
     Predicate<Map.Entry<Long, Lease>> expired = holder -> holder.getValue().untilNanos() - now <= 0;
-    files.forEach(
-        (file, holders) -> {
-          if (holders.entrySet().stream().anyMatch(expired)) {
-            holders.forEach(
-                (session, lease) -> {
-                  if (lease.hasLapsed(now) && isSilent.test(session) && lapsed.size() < maxFiles) {
-                    lapsed.put(file, new Lapse(session, now, OptionalLong.empty()));
-                  }
-                });
-            removeLeases(file, expired);
+    files.forEach((file, holders) -> {
+      if (holders.entrySet().stream().anyMatch(expired)) {
+        holders.forEach((session, lease) -> {
+          if (lease.hasLapsed(now) && isSilent.test(session) && lapsed.size() < maxFiles) {
+            lapsed.put(file, new Lapse(session, now, OptionalLong.empty()));
           }
         });
+        removeLeases(file, expired);
+      }
+    });
   }
 
   private long newExpiryNanos() {

@@ -65,10 +65,9 @@ final class AvailabilityChecks {
       return;
     }
     if (affected
-        .filter(
-            it ->
-                it.namespace() == row.namespace()
-                    && HistoryRow.inodeOf(it.original()) == extent.inode().value())
+        .filter(it ->
+            it.namespace() == row.namespace()
+                && HistoryRow.inodeOf(it.original()) == extent.inode().value())
         .isEmpty()) {
       endHistory();
     }
@@ -82,9 +81,8 @@ final class AvailabilityChecks {
   }
 
   private void endHistory() {
-    affected.ifPresent(
-        row ->
-            context.add(new FsckFinding(context.describe(row), drainDescription().orElseThrow())));
+    affected.ifPresent(row ->
+        context.add(new FsckFinding(context.describe(row), drainDescription().orElseThrow())));
     affected = Optional.empty();
   }
 
@@ -121,11 +119,10 @@ final class AvailabilityChecks {
         found.computeIfAbsent(kind, _ -> new ArrayList<>()).add(copies.storeName(copy.store()));
       }
     }
-    found.forEach(
-        (kind, names) -> {
-          bytes.merge(kind, length, Long::sum);
-          holders.computeIfAbsent(kind, _ -> new TreeSet<>()).addAll(names);
-        });
+    found.forEach((kind, names) -> {
+      bytes.merge(kind, length, Long::sum);
+      holders.computeIfAbsent(kind, _ -> new TreeSet<>()).addAll(names);
+    });
   }
 
   private void endFile() {
@@ -140,9 +137,8 @@ final class AvailabilityChecks {
 
   private void endRetained() {
     drainDescription()
-        .ifPresent(
-            description ->
-                context.add(new FsckFinding("data retained only for backups", description)));
+        .ifPresent(description ->
+            context.add(new FsckFinding("data retained only for backups", description)));
   }
 
   /// Describes the accumulated problems and resets the totals.

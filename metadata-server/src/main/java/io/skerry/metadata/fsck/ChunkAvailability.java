@@ -120,18 +120,13 @@ public record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
   private Stream<Replica> replicas(Chunk chunk) {
     List<Integer> deleting = GarbageRows.deleters(state, chunk.id(), chunk.pg());
     return state.get(PlacementGroup.key(chunk.pg())).stream()
-        .flatMap(
-            group -> {
-              Set<Integer> suspect = SuspectReplicas.of(state, group, chunk.id());
-              return group.members().stream().filter(member -> !suspect.contains(member.node()));
-            })
+        .flatMap(group -> {
+          Set<Integer> suspect = SuspectReplicas.of(state, group, chunk.id());
+          return group.members().stream().filter(member -> !suspect.contains(member.node()));
+        })
         .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
-        .flatMap(
-            member ->
-                state
-                    .get(Node.key(member.node()))
-                    .map(it -> replicaOn(it, member, chunk))
-                    .stream());
+        .flatMap(member ->
+            state.get(Node.key(member.node())).map(it -> replicaOn(it, member, chunk)).stream());
   }
 
   /// A leaving member is uncertain: it may not have finished backfilling, or it may have received a

@@ -58,33 +58,32 @@ final class ContentChecks {
             .filter(inode -> inode.type() == FileType.REGULAR);
     String subject = FsckContext.describeInode(row.namespace(), row.inode());
     context.require(file.isPresent(), subject, "has extents but is not a regular file");
-    file.ifPresent(
-        inode -> {
-          long quota = inode.extras().quota();
-          reconciler.addActual(
-              CheckedCount.QUOTA_BYTES.of(row.namespace(), quota), quota == 0 ? 0 : row.length());
-          boolean overlaps =
-              previousExtent
-                  .filter(last -> last.namespace() == row.namespace())
-                  .filter(last -> last.inode().equals(row.inode()) && last.end() > row.offset())
-                  .isPresent();
-          context.require(
-              !overlaps && row.length() > 0 && row.end() <= inode.size(),
-              inode,
-              "has an extent at offset "
-                  + row.offset()
-                  + " that is empty, overlaps another or extends past the end of the file");
-          context.require(
-              context.isInsideChunk(row),
-              inode,
-              "is missing "
-                  + row.length()
-                  + " bytes at offset "
-                  + row.offset()
-                  + ": chunk "
-                  + row.chunk()
-                  + " does not contain them");
-        });
+    file.ifPresent(inode -> {
+      long quota = inode.extras().quota();
+      reconciler.addActual(
+          CheckedCount.QUOTA_BYTES.of(row.namespace(), quota), quota == 0 ? 0 : row.length());
+      boolean overlaps =
+          previousExtent
+              .filter(last -> last.namespace() == row.namespace())
+              .filter(last -> last.inode().equals(row.inode()) && last.end() > row.offset())
+              .isPresent();
+      context.require(
+          !overlaps && row.length() > 0 && row.end() <= inode.size(),
+          inode,
+          "has an extent at offset "
+              + row.offset()
+              + " that is empty, overlaps another or extends past the end of the file");
+      context.require(
+          context.isInsideChunk(row),
+          inode,
+          "is missing "
+              + row.length()
+              + " bytes at offset "
+              + row.offset()
+              + ": chunk "
+              + row.chunk()
+              + " does not contain them");
+    });
     previousExtent = Optional.of(row);
   }
 

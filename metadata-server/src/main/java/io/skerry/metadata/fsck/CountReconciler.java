@@ -69,11 +69,10 @@ final class CountReconciler {
 
   /// Reports the mismatches found in the second pass.
   void forEachMismatch(MismatchConsumer consumer) {
-    tracked.forEach(
-        (key, sides) -> {
-          if (sides[0] != sides[1]) {
-            consumer.accept(key, sides[0], sides[1]);
-          }
-        });
+    tracked.forEach((key, sides) -> {
+      if (sides[0] != sides[1]) {
+        consumer.accept(key, sides[0], sides[1]);
+      }
+    });
   }
 }

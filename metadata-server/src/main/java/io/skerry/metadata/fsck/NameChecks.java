@@ -178,13 +178,11 @@ final class NameChecks {
             + FsckContext.describeInode(row.namespace(), row.parent());
     context.require(
         child.isPresent(), subject, "refers to inode " + row.child() + ", which does not exist");
-    child.ifPresent(
-        inode -> {
-          context.require(
-              inode.type() == row.type(), inode, "has a different type than its directory entry");
-          context.require(
-              hasBackReference(inode, row), inode, "has no back reference to " + subject);
-        });
+    child.ifPresent(inode -> {
+      context.require(
+          inode.type() == row.type(), inode, "has a different type than its directory entry");
+      context.require(hasBackReference(inode, row), inode, "has no back reference to " + subject);
+    });
   }
 
   private boolean hasBackReference(Inode inode, Dentry row) {
@@ -194,26 +192,24 @@ final class NameChecks {
   }
 
   private void endDirectory() {
-    lastEntry.ifPresent(
-        last -> {
-          Optional<Inode> parent = context.inode(last.namespace(), last.parent());
-          String subject = FsckContext.describeInode(last.namespace(), last.parent());
-          context.require(
-              parent.filter(Inode::isDirectory).isPresent(),
-              subject,
-              "has entries but is not a directory");
-          parent.ifPresent(
-              inode -> {
-                context.require(
-                    inode.children() == entries,
-                    inode,
-                    "records " + inode.children() + " entries, but has " + entries);
-                context.require(
-                    inode.links() == 0 || inode.links() == 2 + directories,
-                    inode,
-                    "records " + inode.links() + " links, but has " + (2 + directories));
-              });
-        });
+    lastEntry.ifPresent(last -> {
+      Optional<Inode> parent = context.inode(last.namespace(), last.parent());
+      String subject = FsckContext.describeInode(last.namespace(), last.parent());
+      context.require(
+          parent.filter(Inode::isDirectory).isPresent(),
+          subject,
+          "has entries but is not a directory");
+      parent.ifPresent(inode -> {
+        context.require(
+            inode.children() == entries,
+            inode,
+            "records " + inode.children() + " entries, but has " + entries);
+        context.require(
+            inode.links() == 0 || inode.links() == 2 + directories,
+            inode,
+            "records " + inode.links() + " links, but has " + (2 + directories));
+      });
+    });
     lastEntry = Optional.empty();
     entries = 0;
     directories = 0;
@@ -246,14 +242,13 @@ final class NameChecks {
   }
 
   private void endAttributes() {
-    lastAttribute.ifPresent(
-        last -> {
-          Optional<Inode> inode = context.inode(last.namespace(), last.inode());
-          context.require(
-              inode.filter(it -> it.extras().attributeBytes() == attributeBytes).isPresent(),
-              FsckContext.describeInode(last.namespace(), last.inode()),
-              "has an incorrect extended attribute size or does not exist");
-        });
+    lastAttribute.ifPresent(last -> {
+      Optional<Inode> inode = context.inode(last.namespace(), last.inode());
+      context.require(
+          inode.filter(it -> it.extras().attributeBytes() == attributeBytes).isPresent(),
+          FsckContext.describeInode(last.namespace(), last.inode()),
+          "has an incorrect extended attribute size or does not exist");
+    });
     lastAttribute = Optional.empty();
     attributeBytes = 0;
   }

@@ -80,12 +80,11 @@ public final class LocalGroups implements AutoCloseable {
 
   /// Like [#addInitializer], for data groups only.
   public void addDataGroupInitializer(Consumer<GroupReplica> initializer) {
-    addInitializer(
-        replica -> {
-          if (replica.group() != root.group()) {
-            initializer.accept(replica);
-          }
-        });
+    addInitializer(replica -> {
+      if (replica.group() != root.group()) {
+        initializer.accept(replica);
+      }
+    });
   }
 
   /// Opens all missing replicas up to and including `groupId`.

@@ -290,11 +290,8 @@ public final class RootGroupSnapshot {
   public List<String> namesAtOtherSites(String name) {
     return users.values().stream()
         .filter(it -> !it.name().equals(name))
-        .filter(
-            it ->
-                it.uid() == 0
-                    || it.name().startsWith(name + '.')
-                    || name.startsWith(it.name() + '.'))
+        .filter(it ->
+            it.uid() == 0 || it.name().startsWith(name + '.') || name.startsWith(it.name() + '.'))
         .map(User::name)
         .toList();
   }
@@ -323,11 +320,10 @@ public final class RootGroupSnapshot {
   public Optional<Credential> usableLink(String id, long nowMillis) {
     return credential(CredentialKind.LINK, id)
         .filter(link -> link.isValidAt(nowMillis))
-        .filter(
-            link ->
-                namespace(link.terms().scope().namespace())
-                    .filter(it -> it.roles().linksAllowed())
-                    .isPresent());
+        .filter(link ->
+            namespace(link.terms().scope().namespace())
+                .filter(it -> it.roles().linksAllowed())
+                .isPresent());
   }
 
   /// Like [#gatewayEndpoint], for the shared console. The URL does not end with a slash.

@@ -218,17 +218,16 @@ public final class SessionLeases {
       reconcile(rows.scan(Session.all(), Integer.MAX_VALUE), now);
     }
     List<Session> expired = new ArrayList<>();
-    renewals.forEach(
-        (id, last) -> {
-          if (isLeaseExpired(last, now)) {
-            Optional<Session> row = rows.get(Session.key(id));
-            if (row.isEmpty()) {
-              renewals.remove(id);
-            } else if (expiry(row.get(), last, now) != Expiry.NONE) {
-              expired.add(row.get());
-            }
-          }
-        });
+    renewals.forEach((id, last) -> {
+      if (isLeaseExpired(last, now)) {
+        Optional<Session> row = rows.get(Session.key(id));
+        if (row.isEmpty()) {
+          renewals.remove(id);
+        } else if (expiry(row.get(), last, now) != Expiry.NONE) {
+          expired.add(row.get());
+        }
+      }
+    });
     return expired;
   }
 

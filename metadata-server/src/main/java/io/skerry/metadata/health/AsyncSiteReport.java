@@ -56,9 +56,8 @@ public final class AsyncSiteReport {
       if (!namespace.policy().asyncSites().isEmpty()) {
         groups
             .group(namespace.group())
-            .map(
-                replica ->
-                    replica.readApplied(view -> of(view, root, namespace, nowMillis.getAsLong())))
+            .map(replica ->
+                replica.readApplied(view -> of(view, root, namespace, nowMillis.getAsLong())))
             .ifPresent(sites -> all.put(namespace.name(), sites));
       }
     }
@@ -90,10 +89,9 @@ public final class AsyncSiteReport {
       Optional<AsyncSiteStatus.RecoveryPoint> point =
           SiteSnapshot.RECOVERY_POINT.select(snapshots, site).stream()
               .findFirst()
-              .map(
-                  it ->
-                      new AsyncSiteStatus.RecoveryPoint(
-                          it.name().value(), Instant.EPOCH.plusNanos(it.createdNanos())));
+              .map(it ->
+                  new AsyncSiteStatus.RecoveryPoint(
+                      it.name().value(), Instant.EPOCH.plusNanos(it.createdNanos())));
       sites.add(
           new AsyncSiteStatus(site, size.bytes(), seconds, size.lowerBound(), point, warnings));
     }

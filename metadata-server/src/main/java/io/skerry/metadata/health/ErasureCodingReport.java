@@ -89,11 +89,8 @@ public final class ErasureCodingReport {
     }
     String perSite =
         shares.names().stream()
-            .map(
-                site ->
-                    site
-                        + "="
-                        + up.stream().filter(it -> it.location().site().equals(site)).count())
+            .map(site ->
+                site + "=" + up.stream().filter(it -> it.location().site().equals(site)).count())
             .collect(Collectors.joining(","));
     return "%s, at %s; %s are up".formatted(requirement, shares, perSite);
   }
@@ -161,17 +158,15 @@ public final class ErasureCodingReport {
   private List<Integer> stripesAtRisk() {
     return ids(
         Stripes.of(snapshot.placementGroups()).stream()
-            .filter(
-                stripe ->
-                    stripe.stream().filter(group -> !isReadable(group)).count() >= parity(stripe)));
+            .filter(stripe ->
+                stripe.stream().filter(group -> !isReadable(group)).count() >= parity(stripe)));
   }
 
   private boolean isReadable(PlacementGroup group) {
     return group.members().stream()
-        .filter(
-            member ->
-                member.state() != PlacementGroup.State.BACKFILLING
-                    && member.state() != PlacementGroup.State.SURPLUS)
+        .filter(member ->
+            member.state() != PlacementGroup.State.BACKFILLING
+                && member.state() != PlacementGroup.State.SURPLUS)
         .anyMatch(member -> snapshot.isUp(member.node()));
   }
 

@@ -251,11 +251,10 @@ public final class HealthCheck {
     heartbeats
         .stores()
         .byServer()
-        .forEach(
-            (principal, stores) -> {
-              String[] parts = principal.split("/", 2);
-              reports.put(Subject.server(Role.parse(parts[0]).orElseThrow(), parts[1]), stores);
-            });
+        .forEach((principal, stores) -> {
+          String[] parts = principal.split("/", 2);
+          reports.put(Subject.server(Role.parse(parts[0]).orElseThrow(), parts[1]), stores);
+        });
     return reports;
   }
 
@@ -590,13 +589,11 @@ public final class HealthCheck {
   private Stream<HealthNotice> describeAsyncSites(
       BiFunction<Subject, AsyncSiteStatus, Stream<HealthNotice>> notices) {
     return asyncSites().entrySet().stream()
-        .flatMap(
-            it ->
-                it.getValue().stream()
-                    .flatMap(site -> notices.apply(Subject.namespace(it.getKey()), site)))
-        .map(
-            it ->
-                new HealthNotice(it.code(), it.subject(), it.subject() + ": " + it.description()));
+        .flatMap(it ->
+            it.getValue().stream()
+                .flatMap(site -> notices.apply(Subject.namespace(it.getKey()), site)))
+        .map(it ->
+            new HealthNotice(it.code(), it.subject(), it.subject() + ": " + it.description()));
   }
 
   private static long mebibytes(long bytes) {

@@ -180,13 +180,12 @@ final class InconsistencyReport {
   /// no external store.
   private static long countWithoutGoodReplica(StateReader state, List<MissingReplica> corrupt) {
     return corrupt.stream()
-        .filter(
-            missingReplica ->
-                state
-                    .get(Chunk.key(missingReplica.chunk()))
-                    .filter(chunk -> chunk.pg() == missingReplica.pg())
-                    .filter(chunk -> StoredCopies.repairSource(state, chunk).isEmpty())
-                    .isPresent())
+        .filter(missingReplica ->
+            state
+                .get(Chunk.key(missingReplica.chunk()))
+                .filter(chunk -> chunk.pg() == missingReplica.pg())
+                .filter(chunk -> StoredCopies.repairSource(state, chunk).isEmpty())
+                .isPresent())
         .filter(missingReplica -> isMissingEverywhere(state, missingReplica))
         .map(MissingReplica::chunk)
         .distinct()

@@ -48,13 +48,12 @@ final class KeyHealth {
             .map(ActiveMasterKey::name)
             .filter(
                 name -> !available.keyNames().isEmpty() && !available.keyNames().contains(name));
-    return missingKey.map(
-        name ->
-            new HealthProblem(
-                ProblemCode.MASTER_KEY_MISSING,
-                subject,
-                "missing master key " + name + ", which wraps the cluster's secrets",
-                "the server runs on keys cached in memory but cannot be restarted",
-                "copy the master key file from another metadata server"));
+    return missingKey.map(name ->
+        new HealthProblem(
+            ProblemCode.MASTER_KEY_MISSING,
+            subject,
+            "missing master key " + name + ", which wraps the cluster's secrets",
+            "the server runs on keys cached in memory but cannot be restarted",
+            "copy the master key file from another metadata server"));
   }
 }

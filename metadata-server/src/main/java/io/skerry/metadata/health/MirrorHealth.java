@@ -58,15 +58,13 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   /// Returns a notice for each link.
   public List<HealthNotice> activities() {
     List<HealthNotice> lines = new ArrayList<>();
-    links.forEach(
-        (name, own) ->
-            own.forEach(
-                link ->
-                    lines.add(
-                        new HealthNotice(
-                            NoticeCode.MIRROR_PROGRESS,
-                            Subject.namespace(name),
-                            "/" + name + ' ' + describe(link)))));
+    links.forEach((name, own) ->
+        own.forEach(link ->
+            lines.add(
+                new HealthNotice(
+                    NoticeCode.MIRROR_PROGRESS,
+                    Subject.namespace(name),
+                    "/" + name + ' ' + describe(link)))));
     return lines;
   }
 
@@ -96,27 +94,25 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   /// Returns a warning for each link whose recent imports differ from their source.
   List<HealthNotice> importWarnings(RootGroupSnapshot snapshot) {
     List<HealthNotice> lines = new ArrayList<>();
-    links.forEach(
-        (name, own) -> {
-          for (Mirror link : own) {
-            AccessExchange exchange = snapshot.accessExchange(link.namespace(), link.id());
-            long recent =
-                exchange.notices().stream()
-                    .filter(it -> nowMillis - it.atMillis() < IMPORT_WARNING_MILLIS)
-                    .count();
-            if (recent > 0 || !exchange.omissions().isEmpty()) {
-              String state =
-                  exchange.omissions().isEmpty()
-                      ? "has " + recent + " new import notice(s)"
-                      : "omits shares or credentials";
-              String text =
-                  "mirror %1$s %2$s; see: skerry mirror status %1$s".formatted(link.name(), state);
-              lines.add(
-                  new HealthNotice(
-                      NoticeCode.MIRROR_ACCOUNTS_DIFFER, Subject.namespace(name), text));
-            }
-          }
-        });
+    links.forEach((name, own) -> {
+      for (Mirror link : own) {
+        AccessExchange exchange = snapshot.accessExchange(link.namespace(), link.id());
+        long recent =
+            exchange.notices().stream()
+                .filter(it -> nowMillis - it.atMillis() < IMPORT_WARNING_MILLIS)
+                .count();
+        if (recent > 0 || !exchange.omissions().isEmpty()) {
+          String state =
+              exchange.omissions().isEmpty()
+                  ? "has " + recent + " new import notice(s)"
+                  : "omits shares or credentials";
+          String text =
+              "mirror %1$s %2$s; see: skerry mirror status %1$s".formatted(link.name(), state);
+          lines.add(
+              new HealthNotice(NoticeCode.MIRROR_ACCOUNTS_DIFFER, Subject.namespace(name), text));
+        }
+      }
+    });
     return lines;
   }
 
@@ -145,22 +141,21 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
   /// Returns what needs an operator, under the subject of each link's namespace.
   public List<HealthProblem> problems() {
     List<HealthProblem> problems = new ArrayList<>();
-    links.forEach(
-        (name, own) -> {
-          for (Mirror link : own) {
-            NamedLink named = new NamedLink(name, link);
-            roleProblem(named).ifPresent(problems::add);
-            serviceProblem(named).ifPresent(problems::add);
-            if (link.report().divergent() > 0) {
-              problems.add(
-                  named.problem(
-                      ProblemCode.MIRROR_DIVERGENT,
-                      "has " + link.report().divergent() + " divergent path(s)",
-                      "other paths are mirrored",
-                      "status"));
-            }
-          }
-        });
+    links.forEach((name, own) -> {
+      for (Mirror link : own) {
+        NamedLink named = new NamedLink(name, link);
+        roleProblem(named).ifPresent(problems::add);
+        serviceProblem(named).ifPresent(problems::add);
+        if (link.report().divergent() > 0) {
+          problems.add(
+              named.problem(
+                  ProblemCode.MIRROR_DIVERGENT,
+                  "has " + link.report().divergent() + " divergent path(s)",
+                  "other paths are mirrored",
+                  "status"));
+        }
+      }
+    });
     return problems;
   }
 
@@ -189,10 +184,9 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
         .link()
         .config()
         .freezeReason()
-        .map(
-            it ->
-                named.problem(
-                    ProblemCode.MIRROR_FROZEN, "is frozen " + it.describe(), effect, "status"));
+        .map(it ->
+            named.problem(
+                ProblemCode.MIRROR_FROZEN, "is frozen " + it.describe(), effect, "status"));
   }
 
   private Optional<HealthProblem> serviceProblem(NamedLink named) {

@@ -73,12 +73,11 @@ public final class NamespaceActivityReport {
         .ifPresent(row -> addReencryption(state, namespace, row));
     new MaintainSnapshots(EpochNanos.now(InstantSource.fixed(now)), namespace.id())
         .refusal(state, namespace)
-        .ifPresent(
-            reason ->
-                addLine(
-                    namespace,
-                    NoticeCode.SNAPSHOTS_SKIPPED,
-                    "is skipping scheduled snapshots. " + reason));
+        .ifPresent(reason ->
+            addLine(
+                namespace,
+                NoticeCode.SNAPSHOTS_SKIPPED,
+                "is skipping scheduled snapshots. " + reason));
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
   }
 

@@ -65,10 +65,9 @@ public record NamespaceData(
         state.scanAll(TierTotal.of(id)).stream().map(it -> TierData.of(it, state)).toList(),
         state.mirrors(id).stream()
             .filter(link -> !link.config().peer().clusterId().equals(cluster))
-            .anyMatch(
-                link ->
-                    link.role() == MirrorConfig.Role.PEER
-                        || link.snapshots().recoveryPoint().isPresent()));
+            .anyMatch(link ->
+                link.role() == MirrorConfig.Role.PEER
+                    || link.snapshots().recoveryPoint().isPresent()));
   }
 
   /// Returns the size of the chunks in the selected tiers.

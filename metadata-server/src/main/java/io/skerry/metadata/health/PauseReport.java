@@ -40,32 +40,29 @@ record PauseReport(Map<Job, Duration> remaining) {
   List<HealthProblem> problems() {
     return remaining.entrySet().stream()
         .filter(entry -> IMPACT.containsKey(entry.getKey()))
-        .map(
-            entry ->
-                new HealthProblem(
-                    ProblemCode.SAFETY_JOB_PAUSED,
-                    Subject.job(entry.getKey()),
-                    "paused for another %s: %s"
-                        .formatted(formatDuration(entry.getValue()), IMPACT.get(entry.getKey())),
-                    "",
-                    "resume the job as soon as possible: skerry job resume "
-                        + entry.getKey().label()))
+        .map(entry ->
+            new HealthProblem(
+                ProblemCode.SAFETY_JOB_PAUSED,
+                Subject.job(entry.getKey()),
+                "paused for another %s: %s"
+                    .formatted(formatDuration(entry.getValue()), IMPACT.get(entry.getKey())),
+                "",
+                "resume the job as soon as possible: skerry job resume " + entry.getKey().label()))
         .toList();
   }
 
   List<HealthNotice> activities() {
     return remaining.entrySet().stream()
         .filter(entry -> !IMPACT.containsKey(entry.getKey()))
-        .map(
-            entry ->
-                new HealthNotice(
-                    NoticeCode.JOB_PAUSED,
-                    Subject.job(entry.getKey()),
-                    "%s is paused for another %s; to resume: skerry job resume %s"
-                        .formatted(
-                            entry.getKey().label(),
-                            formatDuration(entry.getValue()),
-                            entry.getKey().label())))
+        .map(entry ->
+            new HealthNotice(
+                NoticeCode.JOB_PAUSED,
+                Subject.job(entry.getKey()),
+                "%s is paused for another %s; to resume: skerry job resume %s"
+                    .formatted(
+                        entry.getKey().label(),
+                        formatDuration(entry.getValue()),
+                        entry.getKey().label())))
         .toList();
   }
 

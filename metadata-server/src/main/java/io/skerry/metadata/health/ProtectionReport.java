@@ -45,13 +45,9 @@ record ProtectionReport(
         ", including %s of files in %s"
             .formatted(Units.formatRoundedSize(bytes), NamespaceData.names(exposed));
     return new DataProtection(
-        last.map(
-            it ->
-                new DataProtection.CompleteBackup(
-                    it.id(),
-                    store(it).name(),
-                    Instant.ofEpochMilli(it.createdAtMillis()),
-                    age(it))),
+        last.map(it ->
+            new DataProtection.CompleteBackup(
+                it.id(), store(it).name(), Instant.ofEpochMilli(it.createdAtMillis()), age(it))),
         isSingleMachine(),
         bytes,
         (last.isPresent() ? "all changes since that backup" : "everything")
@@ -78,14 +74,11 @@ record ProtectionReport(
       return Optional.of(new HealthNotice(NoticeCode.NO_COMPLETE_BACKUP, subject, whyNoBackup()));
     }
     return last.filter(this::isOld)
-        .map(
-            it ->
-                new HealthNotice(
-                    NoticeCode.COMPLETE_BACKUP_OLD,
-                    subject,
-                    "the last complete backup is "
-                        + Units.formatRoundedDuration(age(it))
-                        + " old"));
+        .map(it ->
+            new HealthNotice(
+                NoticeCode.COMPLETE_BACKUP_OLD,
+                subject,
+                "the last complete backup is " + Units.formatRoundedDuration(age(it)) + " old"));
   }
 
   private String whyNoBackup() {

@@ -151,16 +151,15 @@ final class RepairReport {
     return Optional.of(
         describeBlockingWriters(remaining)
             .filter(writers -> problem.operatorAction().isEmpty())
-            .map(
-                writers ->
-                    new HealthProblem(
-                        problem.code(),
-                        problem.subject(),
-                        problem.affected(),
-                        description,
-                        problem.automaticAction() + "; " + writers.description(),
-                        "to finish sooner, close those files, or stop the node (their writes will"
-                            + " fail)"))
+            .map(writers ->
+                new HealthProblem(
+                    problem.code(),
+                    problem.subject(),
+                    problem.affected(),
+                    description,
+                    problem.automaticAction() + "; " + writers.description(),
+                    "to finish sooner, close those files, or stop the node (their writes will"
+                        + " fail)"))
             .orElse(problem));
   }
 
@@ -295,12 +294,8 @@ final class RepairReport {
   /// Returns the placement groups in which the node has not been replaced yet.
   private List<PlacementGroup> groupsNeeding(Node node) {
     return groupsOf(node).stream()
-        .filter(
-            group ->
-                group
-                    .member(node.id())
-                    .filter(member -> member.state() != State.SURPLUS)
-                    .isPresent())
+        .filter(group ->
+            group.member(node.id()).filter(member -> member.state() != State.SURPLUS).isPresent())
         .toList();
   }
 
@@ -349,11 +344,10 @@ final class RepairReport {
   boolean hasUnavailableGroup() {
     return snapshot.placementGroups().stream()
         .filter(group -> !group.isStriped() && !group.nodes().isEmpty())
-        .anyMatch(
-            group ->
-                group.nodes().stream()
-                    .filter(node -> !group.in(State.BACKFILLING).contains(node))
-                    .noneMatch(snapshot::isUp));
+        .anyMatch(group ->
+            group.nodes().stream()
+                .filter(node -> !group.in(State.BACKFILLING).contains(node))
+                .noneMatch(snapshot::isUp));
   }
 
   /// Reports placement groups that lost a member when no replacement was available.

@@ -43,16 +43,15 @@ public final class RollbackReport {
         .filter(PeerHistories.Finding::diverged)
         .map(it -> RollbackMonitor.serverName(snapshot, it))
         .distinct()
-        .map(
-            name ->
-                new HealthProblem(
-                    ProblemCode.METADATA_DIVERGED,
-                    Subject.metadataServer(name),
-                    "has another history than the other servers, and may have changes that"
-                        + " they lost",
-                    "it takes no part in replication or elections",
-                    "stop it, move the group-N directories in its data directory aside, and"
-                        + " restart it"))
+        .map(name ->
+            new HealthProblem(
+                ProblemCode.METADATA_DIVERGED,
+                Subject.metadataServer(name),
+                "has another history than the other servers, and may have changes that"
+                    + " they lost",
+                "it takes no part in replication or elections",
+                "stop it, move the group-N directories in its data directory aside, and"
+                    + " restart it"))
         .forEach(problems::add);
     return problems;
   }
@@ -78,12 +77,9 @@ public final class RollbackReport {
         if (entry.setting().startsWith(placeholder)) {
           return groups
               .group(namespace.group())
-              .flatMap(
-                  it ->
-                      it.readApplied(
-                          view ->
-                              Ancestry.of(
-                                  view, namespace.id(), share.directory(), Share.MAX_DEPTH)))
+              .flatMap(it ->
+                  it.readApplied(view ->
+                      Ancestry.of(view, namespace.id(), share.directory(), Share.MAX_DEPTH)))
               .map(it -> entry.remedy().replace(placeholder, ShellWord.quote(it.path(namespace))))
               .orElse(entry.remedy());
         }

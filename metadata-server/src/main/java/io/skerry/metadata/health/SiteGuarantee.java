@@ -77,12 +77,8 @@ record SiteGuarantee(Namespace namespace, int writeSites, List<String> gaps, lon
         .filter(it -> it.keepLocal().isPresent())
         .flatMap(it -> rows.store(it.store()))
         .filter(store -> sites.contains(store.site()))
-        .map(
-            store ->
-                "keep-local leaves data only in store "
-                    + store.name()
-                    + " at site "
-                    + store.site());
+        .map(store ->
+            "keep-local leaves data only in store " + store.name() + " at site " + store.site());
   }
 
   private static Optional<String> metadataGap(List<Peer> peers, Voters voters) {

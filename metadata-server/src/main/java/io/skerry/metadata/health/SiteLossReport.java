@@ -54,38 +54,36 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
     return (stopped.contains(0)
             ? Optional.of("the cluster")
             : namespaces(it -> stopped.contains(it.group())))
-        .map(
-            what ->
-                new HealthNotice(
-                    NoticeCode.SITE_LOSS_STOPS_QUORUM,
-                    Subject.CLUSTER,
-                    stopped.stream().map(Subject::metadataGroup).toList(),
-                    "losing site "
-                        + site
-                        + " would stop "
-                        + what
-                        + ": no majority of voters would remain; spread the voters over three"
-                        + " sites (skerry join --tie-breaker), or keep a mirror (skerry mirror)"));
+        .map(what ->
+            new HealthNotice(
+                NoticeCode.SITE_LOSS_STOPS_QUORUM,
+                Subject.CLUSTER,
+                stopped.stream().map(Subject::metadataGroup).toList(),
+                "losing site "
+                    + site
+                    + " would stop "
+                    + what
+                    + ": no majority of voters would remain; spread the voters over three"
+                    + " sites (skerry join --tie-breaker), or keep a mirror (skerry mirror)"));
   }
 
   private Optional<HealthNotice> writeWarning(String site) {
     Predicate<Namespace> stopped = it -> writesNeedSite(rows, it.policy(), site);
     return namespaces(stopped)
-        .map(
-            what ->
-                new HealthNotice(
-                    NoticeCode.SITE_LOSS_STOPS_WRITES,
-                    Subject.CLUSTER,
-                    rows.namespaces().stream()
-                        .filter(stopped)
-                        .map(it -> Subject.namespace(it.name()))
-                        .toList(),
-                    "losing site "
-                        + site
-                        + " would stop writes to "
-                        + what
-                        + ": fewer than min-replicas replicas are at other synchronous sites;"
-                        + " change sites or min-replicas with skerry namespace set"));
+        .map(what ->
+            new HealthNotice(
+                NoticeCode.SITE_LOSS_STOPS_WRITES,
+                Subject.CLUSTER,
+                rows.namespaces().stream()
+                    .filter(stopped)
+                    .map(it -> Subject.namespace(it.name()))
+                    .toList(),
+                "losing site "
+                    + site
+                    + " would stop writes to "
+                    + what
+                    + ": fewer than min-replicas replicas are at other synchronous sites;"
+                    + " change sites or min-replicas with skerry namespace set"));
   }
 
   /// Writes continue as long as one placement group can reach the write quorum.
@@ -97,12 +95,10 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
     return !groups.isEmpty()
         && groups.stream()
             .map(it -> rows.sitesOf(it.writers()))
-            .map(
-                it ->
-                    it.replicaSites().stream()
-                        .filter(
-                            other -> !other.equals(site) && !policy.asyncSites().contains(other))
-                        .count())
+            .map(it ->
+                it.replicaSites().stream()
+                    .filter(other -> !other.equals(site) && !policy.asyncSites().contains(other))
+                    .count())
             .allMatch(remaining -> remaining < policy.minReplicas());
   }
 

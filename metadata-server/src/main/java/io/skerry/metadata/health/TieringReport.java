@@ -34,9 +34,8 @@ record TieringReport(
     for (ExternalStore store : snapshot.stores()) {
       int id = store.id();
       Map<Subject, StoreStatus> own = new HashMap<>();
-      reports.forEach(
-          (server, all) ->
-              all.stream().filter(it -> it.store() == id).forEach(it -> own.put(server, it)));
+      reports.forEach((server, all) ->
+          all.stream().filter(it -> it.store() == id).forEach(it -> own.put(server, it)));
       List<NamespaceData> uploading =
           namespaces.stream().filter(it -> isCopiedTo(id, it.namespace(), snapshot)).toList();
       long oldestMillis =

@@ -118,14 +118,13 @@ public final class BackgroundTasks {
     triggerOnChange(
         groups.root(),
         runner.onTrigger(whileLeading(groups.root(), SECOND), "metadata servers", peers::step));
-    material.ifPresent(
-        bootstrapMaterial ->
-            triggerOnChange(
-                groups.root(),
-                runner.onTrigger(
-                    afterChanges(SECOND),
-                    "bootstrap",
-                    () -> bootstrap(groups.root(), bootstrapMaterial, onBootstrapped))));
+    material.ifPresent(bootstrapMaterial ->
+        triggerOnChange(
+            groups.root(),
+            runner.onTrigger(
+                afterChanges(SECOND),
+                "bootstrap",
+                () -> bootstrap(groups.root(), bootstrapMaterial, onBootstrapped))));
   }
 
   /// Starts peer heartbeats and the disk monitor.
@@ -179,18 +178,16 @@ public final class BackgroundTasks {
     NamespaceKeys namespaces = new NamespaceKeys(groups, rootCache, keys);
     triggerOnChange(groups.root(), runner.onTrigger(always(SECOND), "keys", namespaces::refresh));
     runner.every(afterChanges(SECOND), "retired keys", namespaces::dropRetiredKeys);
-    groups.addDataGroupInitializer(
-        replica ->
-            runner.every(
-                afterChanges(HALF_SECOND),
-                "file keys of group " + replica.group(),
-                new FileKeyRewrapper(replica, rootCache, keys)::run));
-    groups.addDataGroupInitializer(
-        replica ->
-            runner.every(
-                whileLeading(replica, HALF_SECOND),
-                "re-encryption of group " + replica.group(),
-                unlessPaused(Job.REENCRYPTION, new FileKeyReplacer(replica, keys)::run)));
+    groups.addDataGroupInitializer(replica ->
+        runner.every(
+            afterChanges(HALF_SECOND),
+            "file keys of group " + replica.group(),
+            new FileKeyRewrapper(replica, rootCache, keys)::run));
+    groups.addDataGroupInitializer(replica ->
+        runner.every(
+            whileLeading(replica, HALF_SECOND),
+            "re-encryption of group " + replica.group(),
+            unlessPaused(Job.REENCRYPTION, new FileKeyReplacer(replica, keys)::run)));
   }
 
   /// Starts the task that completes rotations of the MAC secret.
@@ -203,12 +200,11 @@ public final class BackgroundTasks {
 
   /// Starts anti-entropy for every data group.
   public void startAntiEntropy(AntiEntropyGroups antiEntropy) {
-    groups.addDataGroupInitializer(
-        replica ->
-            runner.every(
-                whileLeading(replica, HALF_SECOND),
-                "anti-entropy of group " + replica.group(),
-                antiEntropy.group(replica.group()).orElseThrow()::step));
+    groups.addDataGroupInitializer(replica ->
+        runner.every(
+            whileLeading(replica, HALF_SECOND),
+            "anti-entropy of group " + replica.group(),
+            antiEntropy.group(replica.group()).orElseThrow()::step));
   }
 
   /// Creates the health check and starts sampling repair progress for it.
@@ -236,19 +232,18 @@ public final class BackgroundTasks {
   ///
   /// @param blocking runs the tasks that wait for external stores
   public void startTiering(StoreRegistry stores, PeriodicTaskRunner blocking) {
-    groups.addDataGroupInitializer(
-        replica -> {
-          TieringTasks tasks = new TieringTasks(replica, rootCache, stores, clock);
-          String name = " of group " + replica.group();
-          runner.every(
-              whileLeading(replica, SECOND),
-              "recall" + name,
-              unlessPaused(Job.TIERING, tasks::restoreReplicas));
-          TaskSchedule schedule =
-              new TaskSchedule(
-                  SECOND, () -> replica.isLeader() && !rootCache.current().stores().isEmpty());
-          blocking.every(schedule, "packs" + name, unlessPaused(Job.GC, tasks::collect));
-        });
+    groups.addDataGroupInitializer(replica -> {
+      TieringTasks tasks = new TieringTasks(replica, rootCache, stores, clock);
+      String name = " of group " + replica.group();
+      runner.every(
+          whileLeading(replica, SECOND),
+          "recall" + name,
+          unlessPaused(Job.TIERING, tasks::restoreReplicas));
+      TaskSchedule schedule =
+          new TaskSchedule(
+              SECOND, () -> replica.isLeader() && !rootCache.current().stores().isEmpty());
+      blocking.every(schedule, "packs" + name, unlessPaused(Job.GC, tasks::collect));
+    });
   }
 
   /// Starts scrubbing the local metadata store.

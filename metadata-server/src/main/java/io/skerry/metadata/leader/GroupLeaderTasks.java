@@ -233,11 +233,10 @@ public final class GroupLeaderTasks {
   private void importDeletedNamespaces(RootGroupSnapshot snapshot)
       throws InterruptedException, ExecutionException, TimeoutException {
     List<DeletedNamespace> missing =
-        replica.readApplied(
-            view ->
-                snapshot.deletedNamespaces().stream()
-                    .filter(row -> view.get(row.key()).isEmpty())
-                    .toList());
+        replica.readApplied(view ->
+            snapshot.deletedNamespaces().stream()
+                .filter(row -> view.get(row.key()).isEmpty())
+                .toList());
     if (!missing.isEmpty()) {
       ServiceCommands.submit(replica, new ImportDeletedNamespaces(EpochNanos.now(clock), missing));
     }

@@ -66,13 +66,8 @@ public final class MetadataScrubber {
     List<Target> all = groups.get();
     corruption =
         all.stream()
-            .flatMap(
-                it ->
-                    it
-                        .corruption()
-                        .get()
-                        .map(found -> "group " + it.group() + ": " + found)
-                        .stream())
+            .flatMap(it ->
+                it.corruption().get().map(found -> "group " + it.group() + ": " + found).stream())
             .findFirst();
     boolean idle = groupIndex == 0 && after.length == 0 && isWithinPassInterval();
     if (idle || corruption.isPresent() || paused.getAsBoolean()) {

@@ -86,11 +86,10 @@ public final class PeriodicTaskRunner implements AutoCloseable {
 
   /// Reports the changes of all current and future replicas to [#onChange].
   public void watch(LocalGroups groups) {
-    groups.addInitializer(
-        replica -> {
-          replica.onChanged(this::onChange);
-          onChange();
-        });
+    groups.addInitializer(replica -> {
+      replica.onChanged(this::onChange);
+      onChange();
+    });
   }
 
   /// Returns all tasks to their regular intervals. Does not block, and is cheap on a busy server.

@@ -53,11 +53,10 @@ public final class StepDownOnShutdown implements AutoCloseable {
     List<CompletableFuture<Void>> requests = new ArrayList<>();
     for (GroupReplica replica : groups) {
       successor(replica)
-          .ifPresent(
-              address -> {
-                requests.add(replica.leadership().transferTo(address));
-                transferring.add(replica);
-              });
+          .ifPresent(address -> {
+            requests.add(replica.leadership().transferTo(address));
+            transferring.add(replica);
+          });
     }
     requests.forEach(CompletableFuture::join);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -169,14 +169,13 @@ public final class HeartbeatTracker {
   public boolean recordPeerHeartbeat(String name, Report report, PeerReachability reachability) {
     resetIfNewTerm();
     Optional<Peer> known = peers.get().stream().filter(it -> it.name().equals(name)).findFirst();
-    known.ifPresent(
-        peer -> {
-          peerReports.put(name, report);
-          reachabilityReports.put(
-              peer.address(), new ReachabilityReport(PauseAwareClock.nanos(), reachability));
-          stopped.remove(name);
-          recordPeerContact(peer.address());
-        });
+    known.ifPresent(peer -> {
+      peerReports.put(name, report);
+      reachabilityReports.put(
+          peer.address(), new ReachabilityReport(PauseAwareClock.nanos(), reachability));
+      stopped.remove(name);
+      recordPeerContact(peer.address());
+    });
     return known.isPresent();
   }
 

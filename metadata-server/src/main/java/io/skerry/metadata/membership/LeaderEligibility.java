@@ -77,14 +77,13 @@ public final class LeaderEligibility {
     long referenceSkew = referenceSkewMillis(voters);
     return Set.copyOf(
         voters.stream()
-            .filter(
-                voter ->
-                    !voter.peer().isActive()
-                        || voter.peer().tieBreaker()
-                        || voter
-                            .report()
-                            .filter(report -> ineligible(report, referenceSkew))
-                            .isPresent())
+            .filter(voter ->
+                !voter.peer().isActive()
+                    || voter.peer().tieBreaker()
+                    || voter
+                        .report()
+                        .filter(report -> ineligible(report, referenceSkew))
+                        .isPresent())
             .map(HeartbeatTracker.Voter::address)
             .toList());
   }
@@ -170,15 +169,14 @@ public final class LeaderEligibility {
             group -> !busy && isTransferDue(group, false, now),
             replicas.getFirst().leaderAddress(),
             now)
-        .ifPresent(
-            it -> {
-              recordTransfer(it.group(), now);
-              LOG.atInfo()
-                  .addKeyValue("group", it.group())
-                  .addKeyValue("to", it.target())
-                  .log("transferring leadership to spread the leaders");
-              var _ = requireNonNull(data.get(it.group())).leadership().transferTo(it.target());
-            });
+        .ifPresent(it -> {
+          recordTransfer(it.group(), now);
+          LOG.atInfo()
+              .addKeyValue("group", it.group())
+              .addKeyValue("to", it.target())
+              .log("transferring leadership to spread the leaders");
+          var _ = requireNonNull(data.get(it.group())).leadership().transferTo(it.target());
+        });
   }
 
   private LeaderSpread.Group describe(GroupReplica replica, Set<String> ineligible) {

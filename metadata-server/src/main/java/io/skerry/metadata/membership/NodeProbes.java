@@ -94,17 +94,16 @@ public final class NodeProbes {
   public synchronized Optional<HealthProblem> problem(Node node) {
     return Optional.ofNullable(targets.get(node.id()))
         .filter(target -> target.failedProbers.size() == FAILURE_THRESHOLD)
-        .map(
-            target ->
-                new HealthProblem(
-                    ProblemCode.STORAGE_NODE_UNREACHABLE,
-                    Subject.storageNode(node.name()),
-                    "sends heartbeats, but %s cannot connect to it at %s"
-                        .formatted(
-                            String.join(", ", new TreeSet<>(target.failedProbers)), target.address),
-                    "its replicas still count as available, so do not drain other nodes",
-                    "open that port in the firewall, or correct advertise and listen in its"
-                        + " storage.yaml"));
+        .map(target ->
+            new HealthProblem(
+                ProblemCode.STORAGE_NODE_UNREACHABLE,
+                Subject.storageNode(node.name()),
+                "sends heartbeats, but %s cannot connect to it at %s"
+                    .formatted(
+                        String.join(", ", new TreeSet<>(target.failedProbers)), target.address),
+                "its replicas still count as available, so do not drain other nodes",
+                "open that port in the firewall, or correct advertise and listen in its"
+                    + " storage.yaml"));
   }
 
   synchronized void clear() {

@@ -36,12 +36,11 @@ public final class StoreReports {
   /// checked yet.
   public SortedMap<String, List<StoreStatus>> byServer() {
     SortedMap<String, List<StoreStatus>> recent = new TreeMap<>();
-    reports.forEach(
-        (principal, report) -> {
-          if (System.nanoTime() - report.atNanos() < TTL.toNanos()) {
-            recent.put(principal, report.stores());
-          }
-        });
+    reports.forEach((principal, report) -> {
+      if (System.nanoTime() - report.atNanos() < TTL.toNanos()) {
+        recent.put(principal, report.stores());
+      }
+    });
     return recent;
   }
 

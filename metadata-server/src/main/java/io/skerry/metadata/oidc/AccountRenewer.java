@@ -170,22 +170,20 @@ public final class AccountRenewer {
     rootCache
         .current()
         .providerAccount(before.user())
-        .filter(
-            it ->
-                it.standing() != before.standing()
-                    || it.role(provider) != before.role(provider)
-                    || !it.mappedGroups(provider).equals(before.mappedGroups(provider)))
-        .ifPresent(
-            it ->
-                Audit.record(
-                    "provider",
-                    "RenewAccount %s %s %s %s"
-                        .formatted(
-                            it.user(),
-                            it.state(provider, clock.millis()),
-                            it.role(provider),
-                            it.mappedGroups(provider)),
-                    "",
-                    "done"));
+        .filter(it ->
+            it.standing() != before.standing()
+                || it.role(provider) != before.role(provider)
+                || !it.mappedGroups(provider).equals(before.mappedGroups(provider)))
+        .ifPresent(it ->
+            Audit.record(
+                "provider",
+                "RenewAccount %s %s %s %s"
+                    .formatted(
+                        it.user(),
+                        it.state(provider, clock.millis()),
+                        it.role(provider),
+                        it.mappedGroups(provider)),
+                "",
+                "done"));
   }
 }

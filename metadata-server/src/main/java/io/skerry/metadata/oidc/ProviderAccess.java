@@ -64,14 +64,13 @@ public final class ProviderAccess implements AutoCloseable {
 
   /// Returns the health warning for [#problem].
   public Optional<HealthNotice> warning() {
-    return problem.map(
-        reason ->
-            new HealthNotice(
-                NoticeCode.PROVIDER_FAILING,
-                Subject.CLUSTER,
-                "calls to the identity provider fail, so its accounts stop working when their"
-                    + " leases end (see skerry user list): "
-                    + reason));
+    return problem.map(reason ->
+        new HealthNotice(
+            NoticeCode.PROVIDER_FAILING,
+            Subject.CLUSTER,
+            "calls to the identity provider fail, so its accounts stop working when their"
+                + " leases end (see skerry user list): "
+                + reason));
   }
 
   @Override

@@ -164,9 +164,8 @@ public final class Placement {
     int replicas = policy.replicas();
     List<PlacementGroup> replicated =
         groups.stream()
-            .filter(
-                group ->
-                    !group.isStriped() && !group.closed() && group.sites().equals(policy.sites()))
+            .filter(group ->
+                !group.isStriped() && !group.closed() && group.sites().equals(policy.sites()))
             .toList();
     List<PlacementGroup> exact =
         replicated.stream().filter(group -> group.replicas() == replicas).toList();

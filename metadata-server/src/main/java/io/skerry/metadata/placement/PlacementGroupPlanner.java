@@ -176,13 +176,9 @@ public final class PlacementGroupPlanner {
           && needsMemberAt(rack.getKey().site(), members)) {
         Optional<Choice> choice =
             best(rack.getValue(), members)
-                .map(
-                    node ->
-                        new Choice(
-                            spread,
-                            ranked(node.id()).load(),
-                            sharedWith(members, node),
-                            node.id()));
+                .map(node ->
+                    new Choice(
+                        spread, ranked(node.id()).load(), sharedWith(members, node), node.id()));
         if (choice.isPresent() && choice.get().beats(best)) {
           best = choice;
         }

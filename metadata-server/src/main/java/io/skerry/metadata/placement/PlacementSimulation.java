@@ -89,10 +89,8 @@ public final class PlacementSimulation {
   public Result change(Collection<Node> added, Collection<Integer> drained) {
     received.clear();
     added.forEach(this::add);
-    drained.forEach(
-        id ->
-            nodes.computeIfPresent(
-                id, (key, node) -> node.withAdminState(Node.AdminState.DRAINING)));
+    drained.forEach(id ->
+        nodes.computeIfPresent(id, (key, node) -> node.withAdminState(Node.AdminState.DRAINING)));
     createMissingGroups();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       List<PlacementGroup> next = nextChanges();
@@ -187,11 +185,10 @@ public final class PlacementSimulation {
     List<Node> serving = nodes.values().stream().filter(Node::acceptsData).toList();
     DoubleSummaryStatistics used =
         serving.stream()
-            .mapToDouble(
-                node ->
-                    100.0
-                        * usedBytes.getOrDefault(node.id(), 0L)
-                        / Math.max(1, node.space().capacityBytes()))
+            .mapToDouble(node ->
+                100.0
+                    * usedBytes.getOrDefault(node.id(), 0L)
+                    / Math.max(1, node.space().capacityBytes()))
             .summaryStatistics();
     return new Result(
         serving.size(),

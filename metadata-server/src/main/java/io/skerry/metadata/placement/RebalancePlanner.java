@@ -206,10 +206,8 @@ public final class RebalancePlanner {
     List<Node> members = spread.redundancySet(group);
     Optional<NodeUtilization> target =
         targets.stream()
-            .filter(
-                utilization ->
-                    group.member(utilization.id()).isEmpty()
-                        && !members.contains(utilization.node()))
+            .filter(utilization ->
+                group.member(utilization.id()).isEmpty() && !members.contains(utilization.node()))
             .filter(utilization -> canAccept(utilization, group))
             .filter(utilization -> !spread.replaceable(group, utilization.node()).isEmpty())
             .min(

@@ -139,13 +139,11 @@ public final class RepairPlanner {
       }
     }
     return groups.stream()
-        .filter(
-            group ->
-                group.members().size() != group.replicas()
-                    || group.fullNodes().stream().filter(inServiceSites::containsKey).count()
-                        != group.replicas()
-                    || !group.satisfiesSiteConstraint(
-                        node -> inServiceSites.getOrDefault(node, "")));
+        .filter(group ->
+            group.members().size() != group.replicas()
+                || group.fullNodes().stream().filter(inServiceSites::containsKey).count()
+                    != group.replicas()
+                || !group.satisfiesSiteConstraint(node -> inServiceSites.getOrDefault(node, "")));
   }
 
   private List<PlacementGroup> mostUrgentFirst(Stream<PlacementGroup> groups) {

@@ -38,11 +38,10 @@ final class Spread {
   /// Counts the ordered pairs of members that share a failure domain, including self-pairs.
   private static long colocatedPairs(List<Node> members, Function<Node, Object> domain) {
     return members.stream()
-        .mapToLong(
-            node ->
-                members.stream()
-                    .filter(other -> domain.apply(other).equals(domain.apply(node)))
-                    .count())
+        .mapToLong(node ->
+            members.stream()
+                .filter(other -> domain.apply(other).equals(domain.apply(node)))
+                .count())
         .sum();
   }
 

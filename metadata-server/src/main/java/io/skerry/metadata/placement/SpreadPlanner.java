@@ -144,12 +144,10 @@ public final class SpreadPlanner {
     Set<Integer> changed = new TreeSet<>();
     return groups.stream()
         .filter(group -> group.members().size() > group.replicas() && planner.isPoorlySpread(group))
-        .flatMap(
-            group ->
-                planner
-                    .reinstate(
-                        group, recentlyDown.and(it -> !stripes.siblingNodes(group).contains(it)))
-                    .stream())
+        .flatMap(group ->
+            planner
+                .reinstate(group, recentlyDown.and(it -> !stripes.siblingNodes(group).contains(it)))
+                .stream())
         .filter(group -> !group.isStriped() || changed.add(group.stripe()))
         .limit(RepairPlanner.MAX_CHANGES)
         .toList();
@@ -160,9 +158,8 @@ public final class SpreadPlanner {
         .filter(member -> !member.acceptsWrites() && recentlyDown.test(member.node()))
         .flatMap(member -> Optional.ofNullable(nodes.get(member.node())).stream())
         .filter(node -> !node.space().isFull())
-        .flatMap(
-            node ->
-                replaceable(group, node).stream().map(it -> withMove(group, it.id(), node.id())))
+        .flatMap(node ->
+            replaceable(group, node).stream().map(it -> withMove(group, it.id(), node.id())))
         .findFirst();
   }
 

@@ -64,12 +64,11 @@ public final class Stripes {
   SortedSet<Integer> siblingNodes(PlacementGroup group) {
     SortedSet<Integer> others = new TreeSet<>();
     groups(group)
-        .forEach(
-            (id, members) -> {
-              if (id != group.id()) {
-                others.addAll(members);
-              }
-            });
+        .forEach((id, members) -> {
+          if (id != group.id()) {
+            others.addAll(members);
+          }
+        });
     return others;
   }
 

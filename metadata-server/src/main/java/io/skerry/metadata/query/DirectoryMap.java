@@ -102,9 +102,8 @@ public final class DirectoryMap {
       return copied;
     }
     return current
-        .filter(
-            chain ->
-                !isTooLong(directory) && chain.stream().allMatch(it -> isSettled(it, nowMillis)))
+        .filter(chain ->
+            !isTooLong(directory) && chain.stream().allMatch(it -> isSettled(it, nowMillis)))
         .map(chain -> LIVE + join(chain));
   }
 

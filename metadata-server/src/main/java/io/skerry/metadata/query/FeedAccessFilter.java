@@ -67,11 +67,10 @@ final class FeedAccessFilter {
   /// so the ancestors are checked, except for a hard-linked file, which records only one parent.
   private Optional<Inode> reachableInode(InodeId id) {
     return linkedInode(id)
-        .filter(
-            it ->
-                id.equals(InodeId.ROOT)
-                    || (!it.isDirectory() && it.links() > 1)
-                    || traversal(new InodeId(it.parent())).isPresent());
+        .filter(it ->
+            id.equals(InodeId.ROOT)
+                || (!it.isDirectory() && it.links() > 1)
+                || traversal(new InodeId(it.parent())).isPresent());
   }
 
   private Optional<Inode> linkedInode(InodeId id) {

@@ -183,9 +183,8 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     // event.
     return event.kind() == Kind.EXCHANGED
         ? Optional.empty()
-        : from.map(
-            entryPath ->
-                new VisibleEvent(
-                    number, batch.timeNanos(), Kind.REMOVED, entryPath, Optional.empty(), event));
+        : from.map(entryPath ->
+            new VisibleEvent(
+                number, batch.timeNanos(), Kind.REMOVED, entryPath, Optional.empty(), event));
   }
 }

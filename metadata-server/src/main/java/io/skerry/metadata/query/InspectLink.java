@@ -54,10 +54,9 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
     }
     Ancestry ancestry =
         Ancestry.of(state, namespace.id(), directory, Share.MAX_DEPTH)
-            .orElseThrow(
-                () ->
-                    RejectedException.invalid(
-                        "A link's directory can be at most " + Share.MAX_DEPTH + " levels deep"));
+            .orElseThrow(() ->
+                RejectedException.invalid(
+                    "A link's directory can be at most " + Share.MAX_DEPTH + " levels deep"));
     requireAuthority(state, ancestry, found);
     TreeOwnership.requireMayShare(state, caller, namespace.id(), directory);
     if (caller.isConfined() && caller.scope().directory() != directory.value()) {

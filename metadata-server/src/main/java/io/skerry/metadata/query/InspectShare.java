@@ -28,11 +28,10 @@ public record InspectShare(
       boolean owned =
           directory.isLive()
               && Ancestry.of(state, namespace.id(), directory, Share.MAX_DEPTH)
-                  .filter(
-                      it ->
-                          (it.inode().ownership().uid() == caller.uid()
-                                  || TreeOwnership.isHostOf(state, caller, it.inode()))
-                              && it.role(state, caller).role().includes(NamespaceRole.WRITER))
+                  .filter(it ->
+                      (it.inode().ownership().uid() == caller.uid()
+                              || TreeOwnership.isHostOf(state, caller, it.inode()))
+                          && it.role(state, caller).role().includes(NamespaceRole.WRITER))
                   .isPresent();
       return new SetShare.Directory(directory, owned, List.of());
     }

@@ -52,15 +52,12 @@ public record ListVersions(Caller caller, FileTarget target) {
         .flatMap(name -> RestorePoints.versions(state, target.namespace(), name))
         .distinct()
         .sorted(Comparator.comparingLong(FileVersion::generation).reversed())
-        .flatMap(
-            version ->
-                readable(state, permissions, version).stream()
-                    .filter(
-                        entry -> current.filter(it -> hasSameContent(it, entry.file())).isEmpty())
-                    .filter(
-                        _ ->
-                            version.isPermanent()
-                                || perAuthor.merge(version.author(), 1, Integer::sum) <= count))
+        .flatMap(version ->
+            readable(state, permissions, version).stream()
+                .filter(entry -> current.filter(it -> hasSameContent(it, entry.file())).isEmpty())
+                .filter(_ ->
+                    version.isPermanent()
+                        || perAuthor.merge(version.author(), 1, Integer::sum) <= count))
         .limit(MAX_VERSIONS)
         .forEachOrdered(entries::add);
     if (entries.isEmpty()) {

@@ -74,10 +74,8 @@ public record OldKeyUsage(StateReader state, Reencryption progress) {
           state.scan(PendingReencryption.of(progress.namespace()), MAX_FILES)) {
         state
             .get(queued.inodeKey())
-            .ifPresent(
-                file ->
-                    reason(queued, file)
-                        .ifPresent(it -> blocked.add(new BlockedFile(path(file), it))));
+            .ifPresent(file ->
+                reason(queued, file).ifPresent(it -> blocked.add(new BlockedFile(path(file), it))));
       }
     }
     return blocked;
@@ -178,16 +176,12 @@ public record OldKeyUsage(StateReader state, Reencryption progress) {
           Optional.of(next)
               .filter(it -> it != 0)
               .map(InodeId::new)
-              .flatMap(
-                  it ->
-                      state
-                          .get(Inode.key(id, it))
-                          .filter(live -> live.links() > 0)
-                          .or(
-                              () ->
-                                  state
-                                      .get(DeletedDirectory.key(id, it))
-                                      .map(DeletedDirectory::last)));
+              .flatMap(it ->
+                  state
+                      .get(Inode.key(id, it))
+                      .filter(live -> live.links() > 0)
+                      .or(() ->
+                          state.get(DeletedDirectory.key(id, it)).map(DeletedDirectory::last)));
       if (parent.isEmpty() || path.length() > MAX_PATH_CHARS) {
         return (parent.isEmpty() ? "(deleted directory)" : "...") + path;
       }

@@ -95,10 +95,9 @@ public record UnauthorizedLocks(
         || (caller.grants().confers(needed)
             && HistoryView.of(state)
                 .get(Inode.key(namespace.id(), fence.inode()))
-                .map(
-                    it ->
-                        new HistoryPermissions(state, caller)
-                            .hasRole(it, needed, /* ifUnknown= */ true))
+                .map(it ->
+                    new HistoryPermissions(state, caller)
+                        .hasRole(it, needed, /* ifUnknown= */ true))
                 .orElseGet(() -> Permissions.scopeExists(state, caller, namespace.id())));
   }
 }

@@ -43,22 +43,20 @@ record BatchCompletion(
       refuse(executed, ErrorCode.RETRY, "leadership lost; outcome unknown");
       return;
     }
-    replies.execute(
-        () -> {
-          try (View view = store.view()) {
-            for (PendingBatch.Executed command : executed) {
-              command.pending().complete(new Committed(command.outcome(), result.index()), view);
-            }
-            locks.onLocksChanged(effects.lockedFiles(), view);
-          } catch (RuntimeException e) {
-            LOG.error("{}: failed to deliver the responses of a batch", identity, e);
-            executed.forEach(
-                command ->
-                    command.pending().refuse(ErrorCode.RETRY, "failed to build the response"));
-          } finally {
-            executed.forEach(command -> command.pending().callback().onBatchDelivered());
-          }
-        });
+    replies.execute(() -> {
+      try (View view = store.view()) {
+        for (PendingBatch.Executed command : executed) {
+          command.pending().complete(new Committed(command.outcome(), result.index()), view);
+        }
+        locks.onLocksChanged(effects.lockedFiles(), view);
+      } catch (RuntimeException e) {
+        LOG.error("{}: failed to deliver the responses of a batch", identity, e);
+        executed.forEach(
+            command -> command.pending().refuse(ErrorCode.RETRY, "failed to build the response"));
+      } finally {
+        executed.forEach(command -> command.pending().callback().onBatchDelivered());
+      }
+    });
   }
 
   /// Rejects commands that were never executed with RETRY.

@@ -306,10 +306,9 @@ final class CommitLoop implements AutoCloseable {
       return current;
     }
     Optional<PendingBatch> pending = current.isPresent() ? current : startBatch(preceding, waiting);
-    pending.ifPresent(
-        it ->
-            it.execute(
-                waiting, queue::charge, blocked -> park(blocked, it.inFlight().takeRecallWait())));
+    pending.ifPresent(it ->
+        it.execute(
+            waiting, queue::charge, blocked -> park(blocked, it.inFlight().takeRecallWait())));
     return pending;
   }
 

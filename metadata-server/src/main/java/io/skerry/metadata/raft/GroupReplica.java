@@ -361,12 +361,11 @@ public final class GroupReplica implements AutoCloseable {
       return CompletableFuture.completedFuture(true);
     }
     return confirmedView()
-        .thenApply(
-            view -> {
-              try (view) {
-                return position.isIncludedIn(view);
-              }
-            });
+        .thenApply(view -> {
+          try (view) {
+            return position.isIncludedIn(view);
+          }
+        });
   }
 
   /// Returns a view of the local state, which may be stale. The caller closes the view.
@@ -474,10 +473,9 @@ public final class GroupReplica implements AutoCloseable {
     verifier.start();
     if (log.getLastLogIndex() > 0 && latestVoters().size() > 1) {
       // A peer with another history recognizes this one only once it has a timeline of its own.
-      onLeading(
-          _ -> {
-            var _ = submit(VoterChange.NO_OP);
-          });
+      onLeading(_ -> {
+        var _ = submit(VoterChange.NO_OP);
+      });
     }
   }
 

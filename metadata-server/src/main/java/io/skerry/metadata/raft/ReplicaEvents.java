@@ -97,13 +97,12 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   /// Registers a listener, which is also called immediately if this replica is already the leader.
   void onLeading(LongConsumer action) {
-    dispatch(
-        () -> {
-          onLeading.add(action);
-          if (notifiedLeaderTerm != 0) {
-            action.accept(notifiedLeaderTerm);
-          }
-        });
+    dispatch(() -> {
+      onLeading.add(action);
+      if (notifiedLeaderTerm != 0) {
+        action.accept(notifiedLeaderTerm);
+      }
+    });
   }
 
   void onFollowing(Runnable action) {
@@ -209,11 +208,10 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     votersChanged(voters());
     loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().onElected(newTerm, otherVoters)));
     LOG.info("group {}: became leader in term {}", settings.group(), newTerm);
-    dispatch(
-        () -> {
-          notifiedLeaderTerm = newTerm;
-          onLeading.forEach(action -> action.accept(newTerm));
-        });
+    dispatch(() -> {
+      notifiedLeaderTerm = newTerm;
+      onLeading.forEach(action -> action.accept(newTerm));
+    });
   }
 
   private List<String> voters() {
@@ -228,11 +226,10 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   public void lostLeadership() {
     loop.ifPresent(CommitLoop::stopAccepting);
     LOG.info("group {}: lost leadership", settings.group());
-    dispatch(
-        () -> {
-          notifiedLeaderTerm = 0;
-          onFollowing.forEach(Runnable::run);
-        });
+    dispatch(() -> {
+      notifiedLeaderTerm = 0;
+      onFollowing.forEach(Runnable::run);
+    });
   }
 
   @Override
@@ -287,14 +284,13 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   private void dispatch(Runnable task) {
     try {
-      listeners.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (RuntimeException e) {
-              LOG.error("group {}: a callback failed", settings.group(), e);
-            }
-          });
+      listeners.execute(() -> {
+        try {
+          task.run();
+        } catch (RuntimeException e) {
+          LOG.error("group {}: a callback failed", settings.group(), e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       LOG.debug("group {}: callback skipped because the replica is closed", settings.group(), e);
     }

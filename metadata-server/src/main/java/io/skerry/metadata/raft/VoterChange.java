@@ -62,13 +62,12 @@ public enum VoterChange {
   /// JRaft starts waiting, an idle group would wait forever.
   private static void commitNoOpsUntil(
       CompletableFuture<Void> done, Function<Submission, CompletableFuture<Committed>> commit) {
-    IN_A_SECOND.execute(
-        () -> {
-          if (!done.isDone()) {
-            var _ = commit.apply(NO_OP); // a rejection is harmless: this repeats
-            commitNoOpsUntil(done, commit);
-          }
-        });
+    IN_A_SECOND.execute(() -> {
+      if (!done.isDone()) {
+        var _ = commit.apply(NO_OP); // a rejection is harmless: this repeats
+        commitNoOpsUntil(done, commit);
+      }
+    });
   }
 
   /// Reads the learners from the node, because JRaft reports only voters to the state machine.

@@ -118,18 +118,16 @@ public final class InlineRecovery {
   public ReadInlineReply serve(ReadInlineRequest request) {
     GroupReplica replica =
         groups.group(request.getGroup()).orElseThrow(RpcException::bootstrapping);
-    return replica.readApplied(
-        view -> {
-          Chunk chunk =
-              view.get(Chunk.key(RequestMapper.chunk(request.getChunk())))
-                  .filter(Chunk::isInline)
-                  .orElseThrow(
-                      () -> RpcException.retry("the chunk was deleted or is not applied yet"));
-          ReadInlineReply.Builder reply = ReadInlineReply.newBuilder();
-          readLocal(replica, view, chunk)
-              .ifPresent(row -> reply.setEncrypted(ByteString.copyFrom(row.encrypted())));
-          return reply.build();
-        });
+    return replica.readApplied(view -> {
+      Chunk chunk =
+          view.get(Chunk.key(RequestMapper.chunk(request.getChunk())))
+              .filter(Chunk::isInline)
+              .orElseThrow(() -> RpcException.retry("the chunk was deleted or is not applied yet"));
+      ReadInlineReply.Builder reply = ReadInlineReply.newBuilder();
+      readLocal(replica, view, chunk)
+          .ifPresent(row -> reply.setEncrypted(ByteString.copyFrom(row.encrypted())));
+      return reply.build();
+    });
   }
 
   private static final class CorruptChunkException extends RuntimeException {

@@ -100,12 +100,11 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
               parent.client(),
               Requester.CURRENT,
               parent.requester())
-          .run(
-              () -> {
-                Listener<Q> listener = method.handler().startCall(running, headers);
-                listener.onMessage(request);
-                listener.onHalfClose();
-              });
+          .run(() -> {
+            Listener<Q> listener = method.handler().startCall(running, headers);
+            listener.onMessage(request);
+            listener.onHalfClose();
+          });
     } catch (RuntimeException e) {
       LOG.atError().addKeyValue("method", call.getMethod()).setCause(e).log("call failed");
       running.close(

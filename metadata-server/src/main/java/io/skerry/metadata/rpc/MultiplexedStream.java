@@ -149,16 +149,15 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   /// Starts queued calls while the stream is writable. Otherwise, responses to a client that does
   /// not read would exhaust memory.
   private void dispatch() {
-    ResponseBatcher.buffer(
-        () -> {
-          while (stream.isReady() || cancelled) {
-            QueuedCall next = waiting.poll();
-            if (next == null) {
-              return;
-            }
-            dispatch(next);
-          }
-        });
+    ResponseBatcher.buffer(() -> {
+      while (stream.isReady() || cancelled) {
+        QueuedCall next = waiting.poll();
+        if (next == null) {
+          return;
+        }
+        dispatch(next);
+      }
+    });
     ResponseBatcher.flush();
   }
 
@@ -260,10 +259,8 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
       long arrivalNanos = next.arrivalNanos();
       demultiplexer
           .method(next.call().getMethod())
-          .ifPresent(
-              it ->
-                  metrics()
-                      .record(it.descriptor(), arrivalNanos, Status.CANCELLED, new Metadata()));
+          .ifPresent(it ->
+              metrics().record(it.descriptor(), arrivalNanos, Status.CANCELLED, new Metadata()));
     }
   }
 }

@@ -37,9 +37,8 @@ public final class ServiceBuilder {
     String name = String.valueOf(method.getBareMethodName());
     return bind(
         method,
-        ServerCalls.asyncUnaryCall(
-            (request, observer) ->
-                Responses.begin(observer, name, call -> handler.accept(request, call))));
+        ServerCalls.asyncUnaryCall((request, observer) ->
+            Responses.begin(observer, name, call -> handler.accept(request, call))));
   }
 
   /// Binds a bidirectional stream, whose handler must map its own exceptions.

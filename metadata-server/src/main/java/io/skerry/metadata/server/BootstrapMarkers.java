@@ -84,14 +84,13 @@ final class BootstrapMarkers {
   /// Writes the group's marker after the first apply, when the log records the voters.
   void markAfterFirstApply(GroupReplica replica) {
     AtomicBoolean marked = new AtomicBoolean();
-    replica.onApplied(
-        index -> {
-          if (index > 0 && !marked.getAndSet(true)) {
-            write(
-                bootstrapMarker(replica.group()),
-                "This server bootstrapped this group and must not do so again.");
-          }
-        });
+    replica.onApplied(index -> {
+      if (index > 0 && !marked.getAndSet(true)) {
+        write(
+            bootstrapMarker(replica.group()),
+            "This server bootstrapped this group and must not do so again.");
+      }
+    });
   }
 
   private static void write(Path marker, String line) {

@@ -304,10 +304,8 @@ public final class MetadataServer implements AutoCloseable {
 
   private void sweepCertificates(RootGroupSnapshot rows, Peers peers, MutualTls tls) {
     revocations.sweep(rows);
-    connections.sweep(
-        certificate ->
-            !certificate.isTrustedBy(tls)
-                || RevocationInterceptor.isRevoked(rows, peers, certificate));
+    connections.sweep(certificate ->
+        !certificate.isTrustedBy(tls) || RevocationInterceptor.isRevoked(rows, peers, certificate));
   }
 
   /// Opens the main port for Raft. The other services become available through the result.
@@ -590,11 +588,10 @@ public final class MetadataServer implements AutoCloseable {
     var renewer = new AccountRenewer(state.groups().root(), state.rootCache(), provider, clock);
     Callable<?> step =
         RemoteAddressInterceptor.context(auditLog)
-            .wrap(
-                () -> {
-                  renewer.step();
-                  return true;
-                });
+            .wrap(() -> {
+              renewer.step();
+              return true;
+            });
     var schedule =
         new TaskSchedule(SECOND, () -> state.rootCache().current().provider().isPresent());
     runner(state.groups(), 1).every(schedule, "accounts", step::call);
@@ -678,14 +675,13 @@ public final class MetadataServer implements AutoCloseable {
 
   private void registerServer(Server server) {
     listeners.add(server);
-    opened.push(
-        () -> {
-          server.shutdown();
-          if (!server.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-            // Resetting the remaining streams needs the executor, which is closed next.
-            server.shutdownNow().awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-          }
-        });
+    opened.push(() -> {
+      server.shutdown();
+      if (!server.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        // Resetting the remaining streams needs the executor, which is closed next.
+        server.shutdownNow().awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    });
   }
 
   /// Stops without transferring leadership, so that the other servers see a failure and elect.
@@ -716,17 +712,16 @@ public final class MetadataServer implements AutoCloseable {
   /// The voters in the configuration. Other servers report their own site and rack later.
   private List<Peer> configuredPeers() {
     return config.initialPeers().stream()
-        .map(
-            voter ->
-                new Peer(
-                    voter.node(),
-                    voter.node().equals(config.node())
-                        ? new Node.Location(config.site(), config.rack())
-                        : new Node.Location("", ""),
-                    voter.address().toString(),
-                    voter.joinAddress().toString(),
-                    Peer.State.SERVING,
-                    voter.node().equals(config.node()) && config.tieBreaker()))
+        .map(voter ->
+            new Peer(
+                voter.node(),
+                voter.node().equals(config.node())
+                    ? new Node.Location(config.site(), config.rack())
+                    : new Node.Location("", ""),
+                voter.address().toString(),
+                voter.joinAddress().toString(),
+                Peer.State.SERVING,
+                voter.node().equals(config.node()) && config.tieBreaker()))
         .toList();
   }
 }

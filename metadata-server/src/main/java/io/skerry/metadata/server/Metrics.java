@@ -38,19 +38,18 @@ final class Metrics {
       CapabilityIssuer capabilities,
       PerGroup<VoterReconciler> voters) {
     this.metrics = metrics;
-    groups.addInitializer(
-        replica -> {
-          ServerMetrics group = metrics.withLabel("group", Integer.toString(replica.group()));
-          bindRaft(replica, group);
-          bindVoters(voters.of(replica), group);
-          bindCommits(replica, group);
-          bindReads(replica, group);
-          bindFiles(replica, group);
-          bindDelegations(replica.delegations(), group);
-          bindFeeds(replica, group);
-          bindHistory(replica, group);
-          antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
-        });
+    groups.addInitializer(replica -> {
+      ServerMetrics group = metrics.withLabel("group", Integer.toString(replica.group()));
+      bindRaft(replica, group);
+      bindVoters(voters.of(replica), group);
+      bindCommits(replica, group);
+      bindReads(replica, group);
+      bindFiles(replica, group);
+      bindDelegations(replica.delegations(), group);
+      bindFeeds(replica, group);
+      bindHistory(replica, group);
+      antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
+    });
 
     bindReplication(groups);
     bindDisk(groups.root());

@@ -33,10 +33,9 @@ record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
   private List<Link> links() {
     return health.report().stream()
         .map(HealthCheck.Report::mirrors)
-        .flatMap(
-            all ->
-                InNamespace.flatten(all.links()).stream()
-                    .map(it -> new Link(it.namespace(), it.value(), all.nowMillis())))
+        .flatMap(all ->
+            InNamespace.flatten(all.links()).stream()
+                .map(it -> new Link(it.namespace(), it.value(), all.nowMillis())))
         .toList();
   }
 

@@ -70,12 +70,11 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
       throws IOException, StartRefusedException {
     String cluster =
         root.get(ClusterIdentity.singletonKey())
-            .orElseThrow(
-                () ->
-                    new StartRefusedException(
-                        RefusalCode.OFFLINE_COMMAND_FAILED,
-                        Subject.CLUSTER,
-                        "this server has no root group data"))
+            .orElseThrow(() ->
+                new StartRefusedException(
+                    RefusalCode.OFFLINE_COMMAND_FAILED,
+                    Subject.CLUSTER,
+                    "this server has no root group data"))
             .cluster();
     Secret key = newest(root, Secret.Kind.CA_KEY);
     if (!keys.canUnwrap(newest(root, Secret.Kind.MAC).wrapped())) {
@@ -126,11 +125,10 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
         .filter(peer -> peer.name().equals(name) && peer.isMember())
         .map(peer -> List.of(HostPort.parse(peer.address()).host()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartRefusedException(
-                    RefusalCode.REQUEST_INVALID,
-                    Subject.metadataServer(name),
-                    "the cluster has no metadata server \"" + name + '"'));
+        .orElseThrow(() ->
+            new StartRefusedException(
+                RefusalCode.REQUEST_INVALID,
+                Subject.metadataServer(name),
+                "the cluster has no metadata server \"" + name + '"'));
   }
 }

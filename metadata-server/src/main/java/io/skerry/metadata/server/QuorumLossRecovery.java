@@ -260,11 +260,10 @@ final class QuorumLossRecovery implements AutoCloseable {
 
   private static ClusterIdentity identity(Overlay root) throws StartRefusedException {
     return root.get(ClusterIdentity.singletonKey())
-        .orElseThrow(
-            () ->
-                new StartRefusedException(
-                    RefusalCode.OFFLINE_COMMAND_FAILED,
-                    Subject.CLUSTER,
-                    "none of these servers has root group data"));
+        .orElseThrow(() ->
+            new StartRefusedException(
+                RefusalCode.OFFLINE_COMMAND_FAILED,
+                Subject.CLUSTER,
+                "none of these servers has root group data"));
   }
 }

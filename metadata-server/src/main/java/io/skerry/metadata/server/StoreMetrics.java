@@ -19,13 +19,12 @@ record StoreMetrics(ServerMetrics metrics, HealthMetrics health) {
         "skerry_backup_last_complete_timestamp_seconds",
         "Time of the last backup with file data, or 0. NaN except on the root group leader.",
         () ->
-            health.value(
-                report ->
-                    report
-                        .protection()
-                        .lastBackup()
-                        .map(it -> it.created().toEpochMilli() / 1e3)
-                        .orElse(0.0)));
+            health.value(report ->
+                report
+                    .protection()
+                    .lastBackup()
+                    .map(it -> it.created().toEpochMilli() / 1e3)
+                    .orElse(0.0)));
     metrics.gauge(
         "skerry_backup_unprotected_bytes",
         "Data that is neither mirrored nor in the last backup's store. NaN except on the root group"

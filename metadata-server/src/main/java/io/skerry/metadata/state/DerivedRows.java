@@ -35,10 +35,9 @@ public final class DerivedRows {
       case Chunk chunk -> ofChunk(chunk);
       case Garbage garbage ->
           garbage.nodes().stream()
-              .<DerivedRow>map(
-                  node ->
-                      new PendingDeletion(
-                          node, garbage.pg(), garbage.chunk(), garbage.notBeforeMillis()))
+              .<DerivedRow>map(node ->
+                  new PendingDeletion(
+                      node, garbage.pg(), garbage.chunk(), garbage.notBeforeMillis()))
               .toList();
       case PlacedChunk it ->
           List.of(new PlacementGroupTotal(it.pg(), it.digest(), it.storedBytes()));

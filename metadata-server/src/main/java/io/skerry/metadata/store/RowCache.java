@@ -35,9 +35,8 @@ final class RowCache {
   private static final Cache<CacheKey, CachedRow> SHARED =
       Caffeine.newBuilder()
           .maximumWeight(HeapBudget.bytes() / HEAP_DIVISOR)
-          .weigher(
-              (CacheKey cacheKey, CachedRow cached) ->
-                  cached.weight() + cacheKey.key().bytes().length)
+          .weigher((CacheKey cacheKey, CachedRow cached) ->
+              cached.weight() + cacheKey.key().bytes().length)
           .executor(Runnable::run)
           .build();
 

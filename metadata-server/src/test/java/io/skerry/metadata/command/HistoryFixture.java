@@ -49,10 +49,9 @@ public record HistoryFixture(MetadataFixture fixture) {
   }
 
   private void run(Consumer<Overlay> change) {
-    fixture.runOk(
-        state -> {
-          change.accept(state);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      change.accept(state);
+      return Outcome.done();
+    });
   }
 }

@@ -207,10 +207,9 @@ class FsckScanTest {
     List<FsckFinding> findings = fsck(without(chunk), 10);
     assertTrue(
         findings.stream()
-            .anyMatch(
-                finding ->
-                    finding.subject().equals("/demo/d/large")
-                        && finding.description().startsWith("is missing 1000 bytes at offset 0")),
+            .anyMatch(finding ->
+                finding.subject().equals("/demo/d/large")
+                    && finding.description().startsWith("is missing 1000 bytes at offset 0")),
         findings::toString);
   }
 }

@@ -20,15 +20,10 @@ class SiteLossReportTest {
 
   private List<String> warnings(List<String> root, List<String> data) {
     Stream.concat(root.stream(), data.stream())
-        .forEach(
-            it ->
-                state.put(
-                    new Peer(
-                        it,
-                        new Node.Location(it.substring(0, 1), "r"),
-                        it,
-                        it,
-                        Peer.State.SERVING)));
+        .forEach(it ->
+            state.put(
+                new Peer(
+                    it, new Node.Location(it.substring(0, 1), "r"), it, it, Peer.State.SERVING)));
     return new SiteLossReport(new RootGroupSnapshot(1, state), List.of(root, data))
         .warnings().stream()
             .map(it -> it.code().tag(it.description().substring(0, it.description().indexOf(':'))))

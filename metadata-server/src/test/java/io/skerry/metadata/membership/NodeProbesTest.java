@@ -39,11 +39,10 @@ final class NodeProbesTest {
       for (Node from : nodes) {
         probes
             .next(from.name(), nodes)
-            .ifPresent(
-                to -> {
-                  probeCount++;
-                  probes.recordResult(from.name(), to.id(), reaches.test(from.id(), to.id()));
-                });
+            .ifPresent(to -> {
+              probeCount++;
+              probes.recordResult(from.name(), to.id(), reaches.test(from.id(), to.id()));
+            });
         probes.problem(from).ifPresent(it -> problems.add(it.code().tag(it.description())));
       }
     }

@@ -205,11 +205,10 @@ final class WorkloadVerifierTest {
             "https",
             "https://*",
             "wildcards")
-        .forEach(
-            (url, reason) -> {
-              var other = new Credential.Workload(new WorkloadClaims(url, "a", "s"), "", "");
-              assertFails(reason, () -> WorkloadVerifier.test(other));
-            });
+        .forEach((url, reason) -> {
+          var other = new Credential.Workload(new WorkloadClaims(url, "a", "s"), "", "");
+          assertFails(reason, () -> WorkloadVerifier.test(other));
+        });
     Map.of(
             new JWKSet(key).toString(false),
             "private",
@@ -219,9 +218,8 @@ final class WorkloadVerifierTest {
             "2048",
             "null",
             "not a JWK set")
-        .forEach(
-            (jwks, reason) ->
-                assertFails(reason, () -> WorkloadVerifier.test(binding(1, jwks).workload())));
+        .forEach((jwks, reason) ->
+            assertFails(reason, () -> WorkloadVerifier.test(binding(1, jwks).workload())));
   }
 
   @Test

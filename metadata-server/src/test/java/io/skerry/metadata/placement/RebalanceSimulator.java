@@ -109,12 +109,11 @@ final class RebalanceSimulator {
     SortedMap<Integer, Long> used = new TreeMap<>();
     replicas.forEach((key, bytes) -> used.merge((int) (key >>> 32), bytes, Long::sum));
     freeing.forEach(row -> used.merge(row.node(), row.bytes(), Long::sum));
-    nodes.replaceAll(
-        (id, node) -> {
-          long capacity = node.space().capacityBytes();
-          long free = Math.max(0, capacity - used.getOrDefault(id, 0L));
-          return node.withState(true, node.address(), new Node.Space(capacity, free));
-        });
+    nodes.replaceAll((id, node) -> {
+      long capacity = node.space().capacityBytes();
+      long free = Math.max(0, capacity - used.getOrDefault(id, 0L));
+      return node.withState(true, node.address(), new Node.Space(capacity, free));
+    });
   }
 
   /// Runs one round and returns whether anything changed or is still in progress.
@@ -182,10 +181,8 @@ final class RebalanceSimulator {
             .filter(member -> member.state() != State.SURPLUS)
             .map(Member::node)
             .map(node -> key(node, group.id()))
-            .filter(
-                key ->
-                    replicas.getOrDefault(key, 0L) + missed.getOrDefault(key, 0L)
-                        == size(group.id()))
+            .filter(key ->
+                replicas.getOrDefault(key, 0L) + missed.getOrDefault(key, 0L) == size(group.id()))
             .count();
     assertTrue(good >= group.replicas(), () -> good + " replicas of " + group);
   }

@@ -63,11 +63,10 @@ class RepairPlannerTest {
 
   private static String format(PlacementGroup group) {
     return group.members().stream()
-        .map(
-            member ->
-                member.state() == State.FULL
-                    ? String.valueOf(member.node())
-                    : member.node() + ":" + member.state().name().toLowerCase(Locale.ROOT))
+        .map(member ->
+            member.state() == State.FULL
+                ? String.valueOf(member.node())
+                : member.node() + ":" + member.state().name().toLowerCase(Locale.ROOT))
         .collect(Collectors.joining(" "));
   }
 

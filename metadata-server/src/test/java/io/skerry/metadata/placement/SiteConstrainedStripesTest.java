@@ -84,10 +84,9 @@ class SiteConstrainedStripesTest {
 
   private void changeConstraint(SiteErasureCoding next) {
     Stripes.of(groups)
-        .forEach(
-            stripe ->
-                Stripes.reassignSites(stripe, next, SiteConstrainedStripesTest::site)
-                    .forEach(this::put));
+        .forEach(stripe ->
+            Stripes.reassignSites(stripe, next, SiteConstrainedStripesTest::site)
+                .forEach(this::put));
   }
 
   private void repair(List<Node> nodes, Set<Integer> lost, Random random) {

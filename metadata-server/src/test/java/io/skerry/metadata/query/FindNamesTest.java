@@ -143,15 +143,14 @@ class FindNamesTest {
             .ints(0, directories.size())
             .distinct()
             .limit(1 + random.nextInt(3))
-            .mapToObj(
-                it ->
-                    new Share(
-                        fixture.stat(directories.get(it)).id(),
-                        Share.Grantee.user(BOB.uid()),
-                        NamespaceRole.READER,
-                        ALICE.uid(),
-                        Share.Authority.NAMESPACE_OWNER,
-                        0))
+            .mapToObj(it ->
+                new Share(
+                    fixture.stat(directories.get(it)).id(),
+                    Share.Grantee.user(BOB.uid()),
+                    NamespaceRole.READER,
+                    ALICE.uid(),
+                    Share.Authority.NAMESPACE_OWNER,
+                    0))
             .toList();
     NamespaceRole role = random.nextBoolean() ? NamespaceRole.NONE : NamespaceRole.WRITER;
     Namespace namespace =
@@ -160,11 +159,10 @@ class FindNamesTest {
             .get(Namespace.key(NAMESPACE))
             .orElseThrow()
             .withRoles(Roles.OPEN.withDefaultRole(role).withShares(shares));
-    fixture.runOk(
-        state -> {
-          state.put(namespace);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(namespace);
+      return Outcome.done();
+    });
     long scope = fixture.stat(directories.get(random.nextInt(directories.size()))).id().value();
     TokenScope limit =
         random.nextInt(3) == 0 ? new TokenScope(false, "demo", scope) : TokenScope.FULL;

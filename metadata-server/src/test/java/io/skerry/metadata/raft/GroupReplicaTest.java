@@ -249,13 +249,12 @@ final class GroupReplicaTest {
     await()
         .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              try (View view = cluster.replica(cluster.leader()).leasedView().orElseThrow()) {
-                assertTrue(view.index() >= index);
-                assertEquals(1, view.get(UserGroup.key("g")).orElseThrow().gid());
-              }
-            });
+        .untilAsserted(() -> {
+          try (View view = cluster.replica(cluster.leader()).leasedView().orElseThrow()) {
+            assertTrue(view.index() >= index);
+            assertEquals(1, view.get(UserGroup.key("g")).orElseThrow().gid());
+          }
+        });
     assertTrue(cluster.replica(cluster.leader()).readCounts().lease() > 0);
     for (int follower : TestCluster.others(cluster.leader())) {
       assertTrue(cluster.replica(follower).leasedView().isEmpty(), "followers have no lease");

@@ -72,11 +72,10 @@ final class LeadershipTransferTest {
     if (!awaitLeadership(successor)) {
       return false;
     }
-    commit(
-        state -> {
-          state.put(new Extent(1, new InodeId(9), 0, ChunkId.of(7, 1, 1), 0, 1));
-          return Outcome.done(0L);
-        });
+    commit(state -> {
+      state.put(new Extent(1, new InodeId(9), 0, ChunkId.of(7, 1, 1), 0, 1));
+      return Outcome.done(0L);
+    });
     return successor.isLeader() && successor.delegations().counts().waited() == waited;
   }
 
@@ -96,12 +95,11 @@ final class LeadershipTransferTest {
     await()
         .atMost(TestCluster.TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              boolean pending = leadership.isLeaderChangePending();
-              cluster.isolate(follower, !hasLostLeaderContact(leadership));
-              return pending;
-            });
+        .until(() -> {
+          boolean pending = leadership.isLeaderChangePending();
+          cluster.isolate(follower, !hasLostLeaderContact(leadership));
+          return pending;
+        });
 
     cluster.isolate(follower, true);
     await().atMost(TestCluster.TIMEOUT).until(() -> hasLostLeaderContact(leadership));

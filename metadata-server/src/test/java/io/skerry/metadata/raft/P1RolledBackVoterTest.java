@@ -91,10 +91,9 @@ final class P1RolledBackVoterTest {
     cluster.start(2);
     await()
         .atMost(TestCluster.TIMEOUT)
-        .until(
-            () ->
-                cluster.replica(cluster.leader()).rollbackFindings().stream()
-                    .anyMatch(it -> it.diverged() && it.address().equals(cluster.address(2))));
+        .until(() ->
+            cluster.replica(cluster.leader()).rollbackFindings().stream()
+                .anyMatch(it -> it.diverged() && it.address().equals(cluster.address(2))));
     cluster.commit(TestCluster.putUserGroup("later", 4));
     assertEquals(
         List.of(ACKNOWLEDGED, new UserGroup("early", 1)),
@@ -115,10 +114,8 @@ final class P1RolledBackVoterTest {
     for (int other : others) {
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(
-              () ->
-                  cluster.replica(witness).verifier().rememberedIndex(cluster.address(other))
-                      >= index);
+          .until(() ->
+              cluster.replica(witness).verifier().rememberedIndex(cluster.address(other)) >= index);
     }
   }
 }

@@ -92,21 +92,19 @@ final class RestoredSnapshotTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () -> {
-              leader()
-                  .orElseThrow()
-                  .changeMembership(VoterChange.ADD_VOTER, addresses.get(2))
-                  .get(20, TimeUnit.SECONDS);
-              return true;
-            });
+        .until(() -> {
+          leader()
+              .orElseThrow()
+              .changeMembership(VoterChange.ADD_VOTER, addresses.get(2))
+              .get(20, TimeUnit.SECONDS);
+          return true;
+        });
     for (TestServer server : servers) {
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  hasUserGroup(server.replica(), "restored")
-                      && hasUserGroup(server.replica(), "later"));
+          .until(() ->
+              hasUserGroup(server.replica(), "restored")
+                  && hasUserGroup(server.replica(), "later"));
     }
   }
 

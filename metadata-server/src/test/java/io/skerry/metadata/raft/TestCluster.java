@@ -181,10 +181,8 @@ final class TestCluster {
       }
     }
     // Each term adds these.
-    rows.removeIf(
-        row ->
-            row instanceof Timeline
-                || (row instanceof Counter it && it.kind() != Counter.Kind.UID));
+    rows.removeIf(row ->
+        row instanceof Timeline || (row instanceof Counter it && it.kind() != Counter.Kind.UID));
     return rows;
   }
 }

@@ -128,17 +128,16 @@ final class VoterChangeTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () -> {
-              GroupReplica leader = replica(leader(among));
-              if (leader.voters().contains(address) != add) {
-                CompletableFuture<Void> done =
-                    leader.changeMembership(
-                        add ? VoterChange.ADD_VOTER : VoterChange.REMOVE_VOTER, address);
-                done.get(20, TimeUnit.SECONDS);
-              }
-              return leader.voters().contains(address) == add;
-            });
+        .until(() -> {
+          GroupReplica leader = replica(leader(among));
+          if (leader.voters().contains(address) != add) {
+            CompletableFuture<Void> done =
+                leader.changeMembership(
+                    add ? VoterChange.ADD_VOTER : VoterChange.REMOVE_VOTER, address);
+            done.get(20, TimeUnit.SECONDS);
+          }
+          return leader.voters().contains(address) == add;
+        });
   }
 
   private boolean hasUserGroup(int server, String name) {
@@ -177,13 +176,12 @@ final class VoterChangeTest {
     for (int initialVoter : List.of(0, 1)) {
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                if (replica(initialVoter).isLeader()) {
-                  var _ = replica(initialVoter).leadership().transferTo(addresses.get(2));
-                }
-                return !replica(initialVoter).isLeader();
-              });
+          .until(() -> {
+            if (replica(initialVoter).isLeader()) {
+              var _ = replica(initialVoter).leadership().transferTo(addresses.get(2));
+            }
+            return !replica(initialVoter).isLeader();
+          });
       changeVoter(false, initialVoter, 0, 1, 2, 3);
       assertRejectsReads(initialVoter);
       if (initialVoter != first) {
@@ -354,16 +352,15 @@ final class VoterChangeTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1)) // it cannot request votes right after startup
-        .until(
-            () -> {
-              // After a premature attempt, the other initial voter may be the leader.
-              for (GroupReplica initialVoter : List.of(replica(0), replica(1))) {
-                if (initialVoter.isLeader()) {
-                  var _ = initialVoter.leadership().transferTo(addresses.get(2));
-                }
-              }
-              return replica(2).isLeader();
-            });
+        .until(() -> {
+          // After a premature attempt, the other initial voter may be the leader.
+          for (GroupReplica initialVoter : List.of(replica(0), replica(1))) {
+            if (initialVoter.isLeader()) {
+              var _ = initialVoter.leadership().transferTo(addresses.get(2));
+            }
+          }
+          return replica(2).isLeader();
+        });
     stop(leader);
     commit("after", 4, 1 - leader, 2);
   }

@@ -210,14 +210,13 @@ final class EventLoopStatTest {
                   return StatReply.getDefaultInstance();
                 });
     RecordingCall call = new RecordingCall();
-    eventLoop.run(
-        () -> {
-          ServerCall.Listener<StatRequest> listener =
-              new Audit(level, new AuditLog(Path.of("never-opened"), "m1", InstantSource.system()))
-                  .interceptCall(call, new Metadata(), ServerCalls.asyncUnaryCall(stat));
-          listener.onMessage(StatRequest.getDefaultInstance());
-          listener.onHalfClose();
-        });
+    eventLoop.run(() -> {
+      ServerCall.Listener<StatRequest> listener =
+          new Audit(level, new AuditLog(Path.of("never-opened"), "m1", InstantSource.system()))
+              .interceptCall(call, new Metadata(), ServerCalls.asyncUnaryCall(stat));
+      listener.onMessage(StatRequest.getDefaultInstance());
+      listener.onHalfClose();
+    });
     return call.thread.get(30, TimeUnit.SECONDS);
   }
 }

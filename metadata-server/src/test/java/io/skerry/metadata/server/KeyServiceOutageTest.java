@@ -118,20 +118,17 @@ final class KeyServiceOutageTest {
     assertEquals(ErrorCode.UNAVAILABLE, LocalServers.code(refused));
     await()
         .atMost(LocalServers.TIMEOUT)
-        .until(
-            () ->
-                servers
-                    .onLeader(
-                        servers.admin(),
-                        channel ->
-                            ClusterServiceGrpc.newBlockingStub(channel)
-                                .health(HealthRequest.getDefaultInstance()))
-                    .getProblemsList()
-                    .stream()
-                    .anyMatch(
-                        problem ->
-                            HealthMessages.decode(problem).code()
-                                == ProblemCode.MASTER_KEY_UNUSABLE));
+        .until(() ->
+            servers
+                .onLeader(
+                    servers.admin(),
+                    channel ->
+                        ClusterServiceGrpc.newBlockingStub(channel)
+                            .health(HealthRequest.getDefaultInstance()))
+                .getProblemsList()
+                .stream()
+                .anyMatch(problem ->
+                    HealthMessages.decode(problem).code() == ProblemCode.MASTER_KEY_UNUSABLE));
     servers.stop("m2");
     StartRefusedException refusal =
         assertThrows(StartRefusedException.class, () -> servers.start("m2"));

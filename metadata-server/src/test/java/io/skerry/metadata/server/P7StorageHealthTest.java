@@ -63,34 +63,32 @@ final class P7StorageHealthTest {
     MutualTls s2 = join("s2");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              send(s1, heartbeat("s1").setCorruption("/one: bad checksum"));
-              send(s2, heartbeat("s2"));
-              HealthReply health = health();
-              assertEquals(WireHealthStatus.HEALTH_STATUS_DEGRADED, health.getStatus());
-              List<ProblemInfo> problems = health.getProblemsList();
-              assertEquals(1, problems.size(), problems.toString());
-              HealthProblem problem = HealthMessages.decode(problems.getFirst());
-              assertEquals(ProblemCode.CHUNK_INDEX_CORRUPT, problem.code());
-              assertEquals(Subject.storageNode("s1"), problem.subject());
-              assertEquals("chunk index is corrupt: /one: bad checksum", problem.description());
-              assertTrue(
-                  problem.operatorAction().startsWith("run skerry node drain s1"),
-                  problem.operatorAction());
-            });
+        .untilAsserted(() -> {
+          send(s1, heartbeat("s1").setCorruption("/one: bad checksum"));
+          send(s2, heartbeat("s2"));
+          HealthReply health = health();
+          assertEquals(WireHealthStatus.HEALTH_STATUS_DEGRADED, health.getStatus());
+          List<ProblemInfo> problems = health.getProblemsList();
+          assertEquals(1, problems.size(), problems.toString());
+          HealthProblem problem = HealthMessages.decode(problems.getFirst());
+          assertEquals(ProblemCode.CHUNK_INDEX_CORRUPT, problem.code());
+          assertEquals(Subject.storageNode("s1"), problem.subject());
+          assertEquals("chunk index is corrupt: /one: bad checksum", problem.description());
+          assertTrue(
+              problem.operatorAction().startsWith("run skerry node drain s1"),
+              problem.operatorAction());
+        });
 
     send(s1, heartbeat("s1").setStopping(true));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              send(s2, heartbeat("s2"));
-              assertEquals(
-                  WireHealthStatus.HEALTH_STATUS_FAILED,
-                  health().getStatus(),
-                  "even though s2 still accepts writes");
-            });
+        .untilAsserted(() -> {
+          send(s2, heartbeat("s2"));
+          assertEquals(
+              WireHealthStatus.HEALTH_STATUS_FAILED,
+              health().getStatus(),
+              "even though s2 still accepts writes");
+        });
   }
 
   private static int createNamespace(Channel channel) {

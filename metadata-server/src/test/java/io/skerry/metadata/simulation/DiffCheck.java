@@ -109,21 +109,19 @@ final class DiffCheck {
         assertNull(kinds.put(change.path(), change.kind()), change::toString);
       }
     }
-    after.forEach(
-        (path, entry) -> {
-          Kind kind = kinds.remove(path);
-          Entry old =
-              renamed.containsKey(path) ? renamed.remove(path) : unmatched.remove(entry.dentry());
-          if (old == null) {
-            boolean replaced =
-                unmatched.keySet().removeIf(it -> it.key().equals(entry.dentry().key()));
-            assertEquals(replaced ? Kind.CONTENT : Kind.CREATED, kind, path);
-          } else {
-            assertEquals(old.dentry().child(), entry.dentry().child(), path);
-            Kind ifSameData = old.attributes().equals(entry.attributes()) ? null : Kind.ATTRIBUTES;
-            assertEquals(old.version() == entry.version() ? ifSameData : Kind.CONTENT, kind, path);
-          }
-        });
+    after.forEach((path, entry) -> {
+      Kind kind = kinds.remove(path);
+      Entry old =
+          renamed.containsKey(path) ? renamed.remove(path) : unmatched.remove(entry.dentry());
+      if (old == null) {
+        boolean replaced = unmatched.keySet().removeIf(it -> it.key().equals(entry.dentry().key()));
+        assertEquals(replaced ? Kind.CONTENT : Kind.CREATED, kind, path);
+      } else {
+        assertEquals(old.dentry().child(), entry.dentry().child(), path);
+        Kind ifSameData = old.attributes().equals(entry.attributes()) ? null : Kind.ATTRIBUTES;
+        assertEquals(old.version() == entry.version() ? ifSameData : Kind.CONTENT, kind, path);
+      }
+    });
     assertEquals(List.of(Map.of(), Map.of(), Map.of()), List.of(unmatched, renamed, kinds));
   }
 

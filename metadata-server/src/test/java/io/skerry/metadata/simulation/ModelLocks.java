@@ -163,9 +163,8 @@ final class ModelLocks {
     bytes.forEach((key, states) -> expected.addAll(runs(key, new String(states))));
     List<Lock> rows = store.all(Lock.class);
     List<String> actual = new ArrayList<>();
-    rows.forEach(
-        lock ->
-            actual.add(format(lock.inode().value(), lock.owner(), lock.range(), lock.exclusive())));
+    rows.forEach(lock ->
+        actual.add(format(lock.inode().value(), lock.owner(), lock.range(), lock.exclusive())));
     expected.sort(Comparator.naturalOrder());
     actual.sort(Comparator.naturalOrder());
     assertEquals(expected, actual);

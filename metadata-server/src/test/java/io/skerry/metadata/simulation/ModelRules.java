@@ -50,11 +50,9 @@ final class ModelRules {
   static boolean mayEmpty(Caller caller, ModelNode node) {
     boolean sticky = (node.mode & 01000) != 0;
     return node.children.values().stream()
-        .allMatch(
-            child ->
-                (owns(caller, node)
-                        || (isAllowed(caller, node, 7) && (!sticky || owns(caller, child))))
-                    && mayEmpty(caller, child));
+        .allMatch(child ->
+            (owns(caller, node) || (isAllowed(caller, node, 7) && (!sticky || owns(caller, child))))
+                && mayEmpty(caller, child));
   }
 
   static int modeAfterWrite(Caller caller, ModelNode node) {

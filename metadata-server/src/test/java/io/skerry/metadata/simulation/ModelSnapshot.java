@@ -61,10 +61,9 @@ final class ModelSnapshot {
   List<ModelNode> restrictedDirectories(Caller caller) {
     return of(FileType.DIRECTORY).stream()
         .filter(node -> ModelRules.owns(caller, node) && canReach(caller, node))
-        .filter(
-            node ->
-                !ModelRules.isAllowed(MetadataFixture.ALICE, node, 7)
-                    || !ModelRules.isAllowed(MetadataFixture.BOB, node, 7))
+        .filter(node ->
+            !ModelRules.isAllowed(MetadataFixture.ALICE, node, 7)
+                || !ModelRules.isAllowed(MetadataFixture.BOB, node, 7))
         .toList();
   }
 

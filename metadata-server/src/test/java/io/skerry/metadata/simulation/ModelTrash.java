@@ -107,9 +107,8 @@ final class ModelTrash {
         && ModelRules.isAllowed(caller, parent, 3)
         && ((parent.mode & 01000) == 0 || owns)
         && ancestors(parent)
-            .filter(
-                ancestors ->
-                    ancestors.stream().skip(1).allMatch(n -> ModelRules.isAllowed(caller, n, 1)))
+            .filter(ancestors ->
+                ancestors.stream().skip(1).allMatch(n -> ModelRules.isAllowed(caller, n, 1)))
             .isPresent();
   }
 

@@ -45,17 +45,12 @@ record RepairChecks(
   /// on disks without free space.
   boolean areLostNodesReplaced() {
     return root.all(PlacementGroup.class).stream()
-        .allMatch(
-            group ->
-                group.fullNodes().stream().filter(this::isUsable).count() >= group.replicas()
-                    && group.fullNodes().stream()
-                        .filter(node -> isUsable(node) && !disks.of(node).full)
-                        .allMatch(
-                            node ->
-                                fixture
-                                    .store()
-                                    .scan(MissingReplica.of(node, group.id()), 1)
-                                    .isEmpty()));
+        .allMatch(group ->
+            group.fullNodes().stream().filter(this::isUsable).count() >= group.replicas()
+                && group.fullNodes().stream()
+                    .filter(node -> isUsable(node) && !disks.of(node).full)
+                    .allMatch(node ->
+                        fixture.store().scan(MissingReplica.of(node, group.id()), 1).isEmpty()));
   }
 
   /// Returns whether no replica is missing and every placement group has exactly its required full
@@ -63,15 +58,14 @@ record RepairChecks(
   boolean isFullyReplicated() {
     return missingReplicas().isEmpty()
         && root.all(PlacementGroup.class).stream()
-            .allMatch(
-                group ->
-                    group.fullNodes().stream().filter(this::isUsable).count() == group.replicas()
-                        && group.members().stream()
-                            .filter(member -> !disks.of(member.node()).lost)
-                            .allMatch(member -> member.state() == State.FULL)
-                        && group.members().stream()
-                            .filter(member -> disks.of(member.node()).lost)
-                            .allMatch(member -> member.state() == State.SURPLUS));
+            .allMatch(group ->
+                group.fullNodes().stream().filter(this::isUsable).count() == group.replicas()
+                    && group.members().stream()
+                        .filter(member -> !disks.of(member.node()).lost)
+                        .allMatch(member -> member.state() == State.FULL)
+                    && group.members().stream()
+                        .filter(member -> disks.of(member.node()).lost)
+                        .allMatch(member -> member.state() == State.SURPLUS));
   }
 
   void checkMembersHaveAllChunks() {

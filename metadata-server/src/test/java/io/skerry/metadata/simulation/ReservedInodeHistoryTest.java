@@ -65,9 +65,8 @@ final class ReservedInodeHistoryTest {
     for (long inode : inodes) {
       step(random, held, inode);
       assertEquals(List.of(), new FsckScan(fixture.store()).step(Integer.MAX_VALUE));
-      snapshots.forEach(
-          (it, rows) ->
-              assertEquals(rows, tree(new GenerationReader(fixture.store(), it), InodeId.ROOT)));
+      snapshots.forEach((it, rows) ->
+          assertEquals(rows, tree(new GenerationReader(fixture.store(), it), InodeId.ROOT)));
       DiffCheck.checkRandomPair(fixture.store(), random);
     }
     fixture.runOk(new EndWriteDelegation(ALICE, held));

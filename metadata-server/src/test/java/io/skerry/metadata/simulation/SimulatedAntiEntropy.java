@@ -127,12 +127,9 @@ final class SimulatedAntiEntropy {
     verifiers.forEach(this::evaluate);
     List<RowKey<Inconsistency>> obsolete =
         current.all(Inconsistency.class).stream()
-            .filter(
-                row ->
-                    NodeVerifier.isObsolete(
-                        snapshot.orElseThrow(),
-                        row,
-                        Optional.ofNullable(verifiers.get(row.node()))))
+            .filter(row ->
+                NodeVerifier.isObsolete(
+                    snapshot.orElseThrow(), row, Optional.ofNullable(verifiers.get(row.node()))))
             .<RowKey<Inconsistency>>map(row -> Inconsistency.key(row.pg(), row.node()))
             .toList();
     fixture.runOk(new RecordInconsistencies(List.of(), obsolete));

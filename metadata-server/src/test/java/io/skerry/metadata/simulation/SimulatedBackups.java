@@ -142,13 +142,11 @@ final class SimulatedBackups {
 
   /// Asserts that all referenced chunks exist and that retained chunks are accounted for.
   void check(MemoryStore store) {
-    referencedChunks.forEach(
-        (backup, chunks) ->
-            chunks.forEach(
-                chunk ->
-                    assertTrue(
-                        isRestorable(store, backup, chunk),
-                        () -> "backup " + backup + " references deleted chunk " + chunk)));
+    referencedChunks.forEach((backup, chunks) ->
+        chunks.forEach(chunk ->
+            assertTrue(
+                isRestorable(store, backup, chunk),
+                () -> "backup " + backup + " references deleted chunk " + chunk)));
     Set<ChunkId> retained =
         store.all(RetainedChunk.class).stream()
             .map(RetainedChunk::chunk)

@@ -112,10 +112,8 @@ final class SimulatedCluster {
     act(random.nextInt(36));
     files
         .chunks()
-        .forEach(
-            chunk ->
-                assertTrue(
-                    heartbeats.isRecoverable(files.parentOrSelf(chunk)), () -> "lost " + chunk));
+        .forEach(chunk ->
+            assertTrue(heartbeats.isRecoverable(files.parentOrSelf(chunk)), () -> "lost " + chunk));
   }
 
   private void act(int action) {

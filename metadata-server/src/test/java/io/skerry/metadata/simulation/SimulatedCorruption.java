@@ -47,9 +47,8 @@ final class SimulatedCorruption {
             : Stream.empty();
     List<ReplaceCorruptReplicas.Replica> found =
         Stream.concat(disk.corrupt.stream(), falseReports)
-            .filter(
-                chunk ->
-                    fixture.store().get(Chunk.key(chunk)).filter(Chunk::hasReplicas).isPresent())
+            .filter(chunk ->
+                fixture.store().get(Chunk.key(chunk)).filter(Chunk::hasReplicas).isPresent())
             .map(chunk -> new ReplaceCorruptReplicas.Replica(files.group(chunk).id(), chunk))
             .toList();
     if (!found.isEmpty()) {
@@ -61,9 +60,8 @@ final class SimulatedCorruption {
   boolean isRepaired() {
     return fixture.store().all(Chunk.class).stream()
         .filter(Chunk::hasReplicas)
-        .allMatch(
-            chunk ->
-                files.group(chunk.id()).fullNodes().stream()
-                    .noneMatch(node -> disks.of(node).corrupt.contains(chunk.id())));
+        .allMatch(chunk ->
+            files.group(chunk.id()).fullNodes().stream()
+                .noneMatch(node -> disks.of(node).corrupt.contains(chunk.id())));
   }
 }

@@ -105,12 +105,11 @@ final class SimulatedFiles {
                 .anyMatch(member -> disks.of(member.node()).hasGoodReplica(chunk));
     return hasReplica
         || row.flatMap(Chunk::shardSet).stream()
-            .anyMatch(
-                shardSet ->
-                    shardSet.shards().stream()
-                            .filter(it -> !disks.isFaked(it) && isRecoverableWithout(node, it))
-                            .count()
-                        >= shardSet.scheme().data());
+            .anyMatch(shardSet ->
+                shardSet.shards().stream()
+                        .filter(it -> !disks.isFaked(it) && isRecoverableWithout(node, it))
+                        .count()
+                    >= shardSet.scheme().data());
   }
 
   /// Returns whether the data survives if the replica on `node` is lost or corrupted.

@@ -45,10 +45,9 @@ final class SimulatedHeartbeats {
   boolean isRecoverable(ChunkId chunk) {
     return disks.nodes().stream().anyMatch(node -> disks.of(node).hasGoodReplica(chunk))
         || fixture.store().get(Chunk.key(chunk)).flatMap(Chunk::shardSet).stream()
-            .anyMatch(
-                shardSet ->
-                    shardSet.shards().stream().filter(this::isRecoverable).count()
-                        >= shardSet.scheme().data());
+            .anyMatch(shardSet ->
+                shardSet.shards().stream().filter(this::isRecoverable).count()
+                    >= shardSet.scheme().data());
   }
 
   /// Simulates one heartbeat. The node handles its tasks according to its fault mode.
@@ -173,11 +172,10 @@ final class SimulatedHeartbeats {
   private boolean canRebuild(NodeTasks.Rebuild rebuild) {
     long readable =
         rebuild.shards().stream()
-            .filter(
-                shard ->
-                    shard.holders().stream()
-                        .map(disks::of)
-                        .anyMatch(holder -> holder.up && holder.hasGoodReplica(shard.chunk().id())))
+            .filter(shard ->
+                shard.holders().stream()
+                    .map(disks::of)
+                    .anyMatch(holder -> holder.up && holder.hasGoodReplica(shard.chunk().id())))
             .count();
     return readable >= rebuild.coded().scheme().data();
   }

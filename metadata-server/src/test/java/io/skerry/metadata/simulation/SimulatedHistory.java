@@ -220,12 +220,11 @@ final class SimulatedHistory {
     Consumer<Command> run = command -> onCommitted(command, service.apply(command));
     run.accept(new Create(model.root));
     for (Dentry entry : store.scanAll(Dentry.of(NAMESPACE, InodeId.ROOT))) {
-      run.accept(
-          state -> {
-            new Trash(state, fixture.tick())
-                .removePermanently(entry, state.get(entry.childKey()).orElseThrow());
-            return Outcome.done();
-          });
+      run.accept(state -> {
+        new Trash(state, fixture.tick())
+            .removePermanently(entry, state.get(entry.childKey()).orElseThrow());
+        return Outcome.done();
+      });
     }
     while (!store.all(DetachedInode.class).isEmpty()) {
       run.accept(new PurgeStep(fixture.tick(), 500, PurgeStep.Start.BEGINNING));

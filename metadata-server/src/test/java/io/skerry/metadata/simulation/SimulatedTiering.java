@@ -157,22 +157,20 @@ final class SimulatedTiering {
 
   private void setPolicy(Optional<Namespace.Tiering> tiering) {
     change(state -> STORES.forEach(state::put));
-    change(
-        state ->
-            state.put(
-                state
-                    .get(Namespace.key(MetadataFixture.NAMESPACE))
-                    .orElseThrow()
-                    .withTiering(tiering)));
+    change(state ->
+        state.put(
+            state
+                .get(Namespace.key(MetadataFixture.NAMESPACE))
+                .orElseThrow()
+                .withTiering(tiering)));
   }
 
   private void change(Consumer<Overlay> change) {
     var _ =
-        service.apply(
-            state -> {
-              change.accept(state);
-              return Outcome.done();
-            });
+        service.apply(state -> {
+          change.accept(state);
+          return Outcome.done();
+        });
   }
 
   private void recall() {
@@ -188,9 +186,8 @@ final class SimulatedTiering {
   /// Corrupts an old pack whose chunks are all on storage nodes, so that no loss is excusable.
   private void corruptObject() {
     rows().all(Pack.class).stream()
-        .filter(
-            pack ->
-                pack.isInUse() && now() - pack.sinceMillis() > ReleasePack.VERIFIED_FOR.toMillis())
+        .filter(pack ->
+            pack.isInUse() && now() - pack.sinceMillis() > ReleasePack.VERIFIED_FOR.toMillis())
         .filter(pack -> StoredCopies.chunksIn(rows(), pack.id()).stream().allMatch(this::isOnNodes))
         .findFirst()
         .ifPresent(pack -> corrupt.add(pack.id()));
@@ -282,10 +279,9 @@ final class SimulatedTiering {
       List<ObjectSummary> listing =
           objects.entrySet().stream()
               .filter(it -> it.getValue().store() == store.id())
-              .map(
-                  it ->
-                      new ObjectSummary(
-                          StoreKeys.pack(it.getKey()), it.getValue().content().bytes(), ""))
+              .map(it ->
+                  new ObjectSummary(
+                      StoreKeys.pack(it.getKey()), it.getValue().content().bytes(), ""))
               .toList();
       PackListing page = PackListing.of(rows(), 1, store.id(), "", listing);
       assertEquals(List.of(), page.suspects());

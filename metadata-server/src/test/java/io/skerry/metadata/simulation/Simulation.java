@@ -434,11 +434,10 @@ final class Simulation {
 
     @Override
     public void put(Row row) {
-      runAsService(
-          state -> {
-            state.put(row);
-            return Outcome.done();
-          });
+      runAsService(state -> {
+        state.put(row);
+        return Outcome.done();
+      });
     }
   }
 

@@ -27,15 +27,14 @@ final class BackgroundReadsTest {
     String format = "%-48s %,12d %,12d %,12d %,12d%n";
     System.out.printf("%-48s %25s %25s%n", "", "Rows read", "Tombstones skipped");
     System.out.printf(format, "Chunk rows", few, many, few, many);
-    small.forEach(
-        (activity, cost) -> {
-          RowCounter.Cost scaled = Objects.requireNonNull(large.get(activity));
-          System.out.printf(
-              format, activity, cost.rows(), scaled.rows(), cost.tombstones(), scaled.tombstones());
-          assertEquals(cost.rows(), scaled.rows(), activity);
-          // The exact number depends on when RocksDB compacts.
-          assertTrue(scaled.tombstones() <= scaled.rows(), activity);
-        });
+    small.forEach((activity, cost) -> {
+      RowCounter.Cost scaled = Objects.requireNonNull(large.get(activity));
+      System.out.printf(
+          format, activity, cost.rows(), scaled.rows(), cost.tombstones(), scaled.tombstones());
+      assertEquals(cost.rows(), scaled.rows(), activity);
+      // The exact number depends on when RocksDB compacts.
+      assertTrue(scaled.tombstones() <= scaled.rows(), activity);
+    });
   }
 
   private static Map<String, RowCounter.Cost> run(Path directory, int chunks)

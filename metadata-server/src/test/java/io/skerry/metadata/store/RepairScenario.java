@@ -134,14 +134,13 @@ final class RepairScenario {
     submit(MetadataFixture.clusterMapImport(1));
     Namespace namespace = rows.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
     Namespace.ErasureRule rule = new Namespace.ErasureRule(new ErasureScheme(4, 2), 3_600);
-    change(
-        state -> {
-          state.put(namespace.withErasureRule(Optional.of(rule)));
-          state.put(new Counter(Counter.Kind.CHUNK, 0, 3L * total));
-          for (int i = 1; i <= OTHER_GROUPS; i++) {
-            state.put(new PlacementGroup(PG + i, 1, OTHER_NODES));
-          }
-        });
+    change(state -> {
+      state.put(namespace.withErasureRule(Optional.of(rule)));
+      state.put(new Counter(Counter.Kind.CHUNK, 0, 3L * total));
+      for (int i = 1; i <= OTHER_GROUPS; i++) {
+        state.put(new PlacementGroup(PG + i, 1, OTHER_NODES));
+      }
+    });
     for (int start = 0; start < total; start += LOAD_BATCH) {
       IntStream numbers = IntStream.range(start, start + LOAD_BATCH);
       List<Chunk> shortLived = new ArrayList<>();
@@ -207,10 +206,8 @@ final class RepairScenario {
       List<ChunkReceipt> receipts =
           tasks.fetches(rows, SPARE).stream()
               .map(NodeTasks.Fetch::chunk)
-              .map(
-                  it ->
-                      new ChunkReceipt(
-                          IDENTITY.incarnation(), PG, 2, SPARE, it.id(), it.length(), 0))
+              .map(it ->
+                  new ChunkReceipt(IDENTITY.incarnation(), PG, 2, SPARE, it.id(), it.length(), 0))
               .toList();
       assertFalse(receipts.isEmpty());
       left -= submit(new ConfirmTasks(SPARE, List.of(), receipts));
@@ -240,11 +237,10 @@ final class RepairScenario {
   }
 
   private void change(Consumer<Overlay> change) {
-    submit(
-        state -> {
-          change.accept(state);
-          return Outcome.done(0L);
-        });
+    submit(state -> {
+      change.accept(state);
+      return Outcome.done(0L);
+    });
   }
 
   private long submit(Command command) {

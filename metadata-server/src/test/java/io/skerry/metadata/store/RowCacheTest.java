@@ -126,12 +126,11 @@ final class RowCacheTest {
     int rows = 10 * ENTRIES;
     Thread reader =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  for (int view = 0; view < rows; view = appliedIndex.get()) {
-                    cache.decode(key(view + 1), null, view);
-                  }
-                });
+            .start(() -> {
+              for (int view = 0; view < rows; view = appliedIndex.get()) {
+                cache.decode(key(view + 1), null, view);
+              }
+            });
     int stale = 0;
     for (int index = 1; index <= rows; index++) {
       byte[] value = stored(index, row(index, index));

@@ -39,14 +39,13 @@ final class TombstoneCompactorTest {
 
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                assertTrue(database.retain());
-                try (StoreView view = new StoreView(new SharedSnapshot(database, 0))) {
-                  assertEquals(List.of(), view.scan(names, 10));
-                }
-                return database.tombstones().countTombstones(from, end, 0).tombstones() == 0;
-              });
+          .until(() -> {
+            assertTrue(database.retain());
+            try (StoreView view = new StoreView(new SharedSnapshot(database, 0))) {
+              assertEquals(List.of(), view.scan(names, 10));
+            }
+            return database.tombstones().countTombstones(from, end, 0).tombstones() == 0;
+          });
     } finally {
       database.release();
     }

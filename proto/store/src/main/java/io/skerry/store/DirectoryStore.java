@@ -54,45 +54,42 @@ final class DirectoryStore implements Backend {
 
   @Override
   public void prepare() throws StoreException {
-    run(
-        _ -> {
-          createDirectory(root);
-          return true;
-        });
+    run(_ -> {
+      createDirectory(root);
+      return true;
+    });
   }
 
   /// Omits those that cannot be read, such as `lost+found`, unless that leaves none.
   @Override
   public List<String> directories() throws StoreException {
-    return run(
-        _ -> {
-          requireRoot();
-          List<Path> all = new ArrayList<>();
-          try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, Files::isDirectory)) {
-            entries.forEach(all::add);
-          }
-          List<Path> readable = all.stream().filter(Files::isReadable).toList();
-          return (readable.isEmpty() ? all : readable)
-              .stream().map(it -> String.valueOf(it.getFileName())).toList();
-        });
+    return run(_ -> {
+      requireRoot();
+      List<Path> all = new ArrayList<>();
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, Files::isDirectory)) {
+        entries.forEach(all::add);
+      }
+      List<Path> readable = all.stream().filter(Files::isReadable).toList();
+      return (readable.isEmpty() ? all : readable)
+          .stream().map(it -> String.valueOf(it.getFileName())).toList();
+    });
   }
 
   @Override
   public Written put(String key, byte[] data, int length, boolean overwrite) throws StoreException {
     String tag = HexFormat.of().formatHex(ObjectBytes.md5(data, length));
     return guard.runWrite(
-        explained(
-            progress -> {
-              Optional<ObjectSummary> old = overwrite ? Optional.empty() : hash(key, progress);
-              if (old.isEmpty()) {
-                write(key, ByteBuffer.wrap(data, 0, length), progress);
-              } else if (old.get().tag().equals(tag)) {
-                DurableFiles.sync(parent(file(key)));
-              } else {
-                throw StoreException.exists(info, key);
-              }
-              return new Written(tag, tag);
-            }));
+        explained(progress -> {
+          Optional<ObjectSummary> old = overwrite ? Optional.empty() : hash(key, progress);
+          if (old.isEmpty()) {
+            write(key, ByteBuffer.wrap(data, 0, length), progress);
+          } else if (old.get().tag().equals(tag)) {
+            DurableFiles.sync(parent(file(key)));
+          } else {
+            throw StoreException.exists(info, key);
+          }
+          return new Written(tag, tag);
+        }));
   }
 
   private void write(String key, ByteBuffer data, Runnable progress) throws IOException {
@@ -155,27 +152,25 @@ final class DirectoryStore implements Backend {
 
   @Override
   public byte[] get(String key) throws StoreException {
-    return run(
-        progress -> {
-          try (FileChannel channel = open(key)) {
-            int size = ObjectBytes.checkedSize(info, key, channel.size());
-            return ObjectBytes.read(Channels.newInputStream(channel), size, progress);
-          }
-        });
+    return run(progress -> {
+      try (FileChannel channel = open(key)) {
+        int size = ObjectBytes.checkedSize(info, key, channel.size());
+        return ObjectBytes.read(Channels.newInputStream(channel), size, progress);
+      }
+    });
   }
 
   @Override
   public byte[] get(String key, long offset, int length) throws StoreException {
-    return run(
-        progress -> {
-          try (FileChannel channel = open(key)) {
-            if (offset + length > channel.size()) {
-              throw StoreException.truncated(info, key);
-            }
-            return ObjectBytes.read(
-                Channels.newInputStream(channel.position(offset)), length, progress);
-          }
-        });
+    return run(progress -> {
+      try (FileChannel channel = open(key)) {
+        if (offset + length > channel.size()) {
+          throw StoreException.truncated(info, key);
+        }
+        return ObjectBytes.read(
+            Channels.newInputStream(channel.position(offset)), length, progress);
+      }
+    });
   }
 
   private FileChannel open(String key) throws IOException {
@@ -211,13 +206,12 @@ final class DirectoryStore implements Backend {
 
   @Override
   public List<ObjectSummary> list(String prefix, String afterKey, int limit) throws StoreException {
-    return run(
-        progress -> {
-          Listing listing = new Listing(prefix, afterKey, limit, progress);
-          listing.walk("");
-          requireRoot();
-          return listing.objects;
-        });
+    return run(progress -> {
+      Listing listing = new Listing(prefix, afterKey, limit, progress);
+      listing.walk("");
+      requireRoot();
+      return listing.objects;
+    });
   }
 
   /// Collects one page of a listing.
@@ -280,20 +274,19 @@ final class DirectoryStore implements Backend {
 
   @Override
   public void delete(String key) throws StoreException {
-    run(
-        _ -> {
-          requireRoot();
-          if (!Files.isWritable(root)) {
-            throw new AccessDeniedException(root.toString());
-          }
-          deleteTemporaries(key);
-          Files.deleteIfExists(file(key));
-          // Directories directly below the root stay, because writers use them concurrently.
-          if (key.indexOf('/') != key.lastIndexOf('/')) {
-            deleteIfEmpty(parent(file(key)));
-          }
-          return true;
-        });
+    run(_ -> {
+      requireRoot();
+      if (!Files.isWritable(root)) {
+        throw new AccessDeniedException(root.toString());
+      }
+      deleteTemporaries(key);
+      Files.deleteIfExists(file(key));
+      // Directories directly below the root stay, because writers use them concurrently.
+      if (key.indexOf('/') != key.lastIndexOf('/')) {
+        deleteIfEmpty(parent(file(key)));
+      }
+      return true;
+    });
   }
 
   private static void deleteIfEmpty(Path directory) throws IOException {

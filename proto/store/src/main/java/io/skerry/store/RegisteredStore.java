@@ -188,12 +188,11 @@ final class RegisteredStore implements ObjectStore {
   Optional<StoreStatus> status() {
     String failed =
         failure.filter(it -> isRecent(it.atNanos(), FAILURE_TTL)).map(Failure::message).orElse("");
-    return check.map(
-        it -> {
-          boolean readOnly = it.refusal().filter(e -> e.kind() == Kind.NOT_OWNER).isPresent();
-          String problem = it.refusal().map(StoreException::getMessage).orElse(failed);
-          return new StoreStatus(info.id(), readOnly, readOnly ? "" : problem);
-        });
+    return check.map(it -> {
+      boolean readOnly = it.refusal().filter(e -> e.kind() == Kind.NOT_OWNER).isPresent();
+      String problem = it.refusal().map(StoreException::getMessage).orElse(failed);
+      return new StoreStatus(info.id(), readOnly, readOnly ? "" : problem);
+    });
   }
 
   @Override
@@ -203,11 +202,10 @@ final class RegisteredStore implements ObjectStore {
 
   @Override
   public void delete(String key) throws StoreException {
-    write(
-        store -> {
-          store.delete(key);
-          return true;
-        });
+    write(store -> {
+      store.delete(key);
+      return true;
+    });
   }
 
   private <T> T write(Request<T> request) throws StoreException {

@@ -283,10 +283,9 @@ final class S3Store implements Backend {
   @Override
   public Optional<ObjectSummary> stat(String key) throws StoreException {
     return run("s3:GetObject", key, _ -> head(root + key))
-        .map(
-            it ->
-                new ObjectSummary(
-                    key, Objects.requireNonNullElse(it.contentLength(), 0L), tag(it.eTag())));
+        .map(it ->
+            new ObjectSummary(
+                key, Objects.requireNonNullElse(it.contentLength(), 0L), tag(it.eTag())));
   }
 
   private Optional<HeadObjectResponse> head(String fullKey) {

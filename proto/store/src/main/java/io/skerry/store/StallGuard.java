@@ -50,11 +50,10 @@ final class StallGuard {
     AtomicLong progressNanos = new AtomicLong(System.nanoTime());
     var task = new FutureTask<>(() -> request.run(() -> progressNanos.set(System.nanoTime())));
     threads
-        .newThread(
-            () -> {
-              task.run();
-              requests.release();
-            })
+        .newThread(() -> {
+          task.run();
+          requests.release();
+        })
         .start();
     try {
       return await(task, progressNanos, limit);

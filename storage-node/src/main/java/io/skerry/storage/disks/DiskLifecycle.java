@@ -56,13 +56,12 @@ final class DiskLifecycle {
     this.known = new KnownDisks(spec.knownDisks());
     Map<Path, String> previous = known.read();
     List<Disk> disks = openListed(listed.size() == 1 && listed.containsAll(previous.keySet()));
-    previous.forEach(
-        (path, id) -> {
-          if (!listed.contains(path) && disks.stream().noneMatch(it -> it.id().equals(id))) {
-            lost.put(path, id);
-            openUnlisted(path, id, disks).ifPresent(disks::add);
-          }
-        });
+    previous.forEach((path, id) -> {
+      if (!listed.contains(path) && disks.stream().noneMatch(it -> it.id().equals(id))) {
+        lost.put(path, id);
+        openUnlisted(path, id, disks).ifPresent(disks::add);
+      }
+    });
     List<String> newestFirst = List.copyOf(previous.values()).reversed();
     disks.sort(Comparator.comparingInt(disk -> -newestFirst.indexOf(disk.id())));
     isolate(disks);

@@ -196,9 +196,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   private static Stream<String> describe(
       List<Disk> candidates, Function<RocksChunkStore, Optional<String>> problem) {
     return candidates.stream()
-        .flatMap(
-            disk ->
-                problem.apply(disk.store()).map(reason -> disk.data() + ": " + reason).stream());
+        .flatMap(disk ->
+            problem.apply(disk.store()).map(reason -> disk.data() + ": " + reason).stream());
   }
 
   @Override

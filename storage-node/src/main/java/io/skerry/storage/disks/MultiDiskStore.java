@@ -367,11 +367,10 @@ final class MultiDiskStore implements ChunkStore {
     }
     return all.get(parts.size())
         .store()
-        .withInventory(
-            inventory -> {
-              parts.add(inventory);
-              return withInventories(all, parts, query);
-            });
+        .withInventory(inventory -> {
+          parts.add(inventory);
+          return withInventories(all, parts, query);
+        });
   }
 
   /// Reports a failure only when all disks have failed.

@@ -153,21 +153,18 @@ final class GroupHeartbeatLoop implements AutoCloseable {
             .setGroup(group)
             .setNode(member.node())
             .setIncarnation(member.incarnation());
-    batch.forEach(
-        (chunk, result) -> {
-          switch (result) {
-            case TaskResults.Deleted(var key) -> request.addDeleted(reference(key));
-            case TaskResults.ReadBack _ -> request.addReadBack(ChunkMessages.chunk(chunk));
-            case TaskResults.Fetched(var receipt) ->
-                request.addFetched(ChunkMessages.receipt(receipt));
-            case TaskResults.Failed(var reason) ->
-                request.addFailed(
-                    FailedTask.newBuilder()
-                        .setChunk(ChunkMessages.chunk(chunk))
-                        .setReason(
-                            reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))));
-          }
-        });
+    batch.forEach((chunk, result) -> {
+      switch (result) {
+        case TaskResults.Deleted(var key) -> request.addDeleted(reference(key));
+        case TaskResults.ReadBack _ -> request.addReadBack(ChunkMessages.chunk(chunk));
+        case TaskResults.Fetched(var receipt) -> request.addFetched(ChunkMessages.receipt(receipt));
+        case TaskResults.Failed(var reason) ->
+            request.addFailed(
+                FailedTask.newBuilder()
+                    .setChunk(ChunkMessages.chunk(chunk))
+                    .setReason(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))));
+      }
+    });
     digests.addDigests(request);
     return request;
   }

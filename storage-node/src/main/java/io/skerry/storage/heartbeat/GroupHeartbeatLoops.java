@@ -58,13 +58,12 @@ public final class GroupHeartbeatLoops implements AutoCloseable {
         log.atInfo().addKeyValue("group", group).log("group heartbeats started");
       }
     }
-    loops.forEach(
-        (group, loop) -> {
-          if (!member.groups().contains(group)) {
-            loop.close();
-            loops.remove(group);
-          }
-        });
+    loops.forEach((group, loop) -> {
+      if (!member.groups().contains(group)) {
+        loop.close();
+        loops.remove(group);
+      }
+    });
   }
 
   /// Otherwise a new leader would face the TLS handshakes of all nodes while their leases run out.

@@ -232,12 +232,11 @@ public final class TaskExecutor implements AutoCloseable {
       corruptReplicas.remove(task.key());
       membership
           .serving()
-          .ifPresent(
-              member ->
-                  results.add(
-                      task.key().chunk(),
-                      new TaskResults.Fetched(
-                          member.receipt(chunk, task.epoch(), CiphertextDigest.NONE))));
+          .ifPresent(member ->
+              results.add(
+                  task.key().chunk(),
+                  new TaskResults.Fetched(
+                      member.receipt(chunk, task.epoch(), CiphertextDigest.NONE))));
     } catch (RuntimeException e) {
       recordFailure(task.key(), results, "fetch", e);
     } finally {

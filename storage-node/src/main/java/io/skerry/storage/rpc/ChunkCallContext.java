@@ -89,10 +89,9 @@ public record ChunkCallContext(
     }
     return membership
         .serving()
-        .orElseThrow(
-            () ->
-                new ChunkRefusedException(
-                    ErrorCode.NOT_SERVING, "the node cannot confirm its membership"));
+        .orElseThrow(() ->
+            new ChunkRefusedException(
+                ErrorCode.NOT_SERVING, "the node cannot confirm its membership"));
   }
 
   /// Wraps an action so that it runs inline on the current worker thread, and is submitted to the
@@ -130,10 +129,9 @@ public record ChunkCallContext(
     String principal = relayed ? presented.capability().principal() : caller.principal();
     member
         .checkCapability(presented, operation, principal, nanoClock.getAsLong())
-        .ifPresent(
-            refusal -> {
-              throw refusal;
-            });
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
     return presented;
   }
 }

@@ -90,10 +90,9 @@ final class PutChunk {
       BlockRun run =
           message
               .run()
-              .orElseThrow(
-                  () ->
-                      new ChunkRefusedException(
-                          ErrorCode.INVALID_ARGUMENT, "malformed put: it has no blocks"));
+              .orElseThrow(() ->
+                  new ChunkRefusedException(
+                      ErrorCode.INVALID_ARGUMENT, "malformed put: it has no blocks"));
       blocks.addAll(validator.accept(ChunkMessages.run(run)));
     }
     validator.finish(end().getLength(), end().getChecksum());
@@ -118,10 +117,9 @@ final class PutChunk {
         context
             .store()
             .find(authorized.key())
-            .orElseThrow(
-                () ->
-                    new ChunkRefusedException(
-                        ErrorCode.CHUNK_CONFLICT, authorized.key() + " was recently deleted"));
+            .orElseThrow(() ->
+                new ChunkRefusedException(
+                    ErrorCode.CHUNK_CONFLICT, authorized.key() + " was recently deleted"));
     existing.requireMatch(end().getLength(), end().getChecksum());
     var _ = validate(/* withDigest= */ true);
     ChunkVerification.requireDigest(context.store(), existing, digest);

@@ -172,9 +172,8 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       Range blocks = Range.of(describe(key, origin), request);
       range = Optional.of(blocks);
       cached =
-          origin.map(
-              it ->
-                  proxy.cache().open(it, blocks.end, () -> context.workers().execute(this::pump)));
+          origin.map(it ->
+              proxy.cache().open(it, blocks.end, () -> context.workers().execute(this::pump)));
       pump();
     } catch (RuntimeException e) {
       fail(e, key);
@@ -185,9 +184,8 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     return origin
         .map(it -> new ChunkRecord(key, it.length(), it.checksum(), it.blockBytes(), 0, 0))
         .or(() -> context.store().find(key))
-        .orElseThrow(
-            () ->
-                new ChunkRefusedException(ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
+        .orElseThrow(() ->
+            new ChunkRefusedException(ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
   }
 
   /// Returns the next frame's blocks, or empty while they are being fetched from the origin.

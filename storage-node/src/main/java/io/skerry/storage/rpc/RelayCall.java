@@ -111,10 +111,9 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
     return header.getForwardToCount() <= MAX_TARGETS
         && header.getForwardToList().stream()
             .map(RelayTarget::getCapability)
-            .allMatch(
-                proof ->
-                    proof.getChunk().equals(header.getCapability().getChunk())
-                        && proof.getPg() == header.getCapability().getPg());
+            .allMatch(proof ->
+                proof.getChunk().equals(header.getCapability().getChunk())
+                    && proof.getPg() == header.getCapability().getPg());
   }
 
   private static WriteFrame frame(WriteHeader header, RelayTarget target) {
@@ -187,11 +186,10 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
 
   @Override
   public void setCancelHandler(Runnable action) {
-    responses.setOnCancelHandler(
-        () -> {
-          action.run();
-          abandon();
-        });
+    responses.setOnCancelHandler(() -> {
+      action.run();
+      abandon();
+    });
   }
 
   private void abandon() {

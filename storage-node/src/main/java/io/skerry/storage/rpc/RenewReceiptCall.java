@@ -46,10 +46,9 @@ record RenewReceiptCall(
           context
               .store()
               .find(key)
-              .orElseThrow(
-                  () ->
-                      new ChunkRefusedException(
-                          ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
+              .orElseThrow(() ->
+                  new ChunkRefusedException(
+                      ErrorCode.CHUNK_NOT_FOUND, key + " is not on this node"));
       byte[] old = request.getCiphertextDigest().toByteArray();
       CiphertextDigest digest =
           old.length == CiphertextDigest.BYTES

@@ -105,10 +105,9 @@ public final class CorruptReplicas {
   /// Records that the leader has acknowledged these reports.
   public synchronized void markReported(List<ChunkKey> keys) {
     long now = nanoClock.getAsLong();
-    keys.forEach(
-        key ->
-            replicas.computeIfPresent(
-                key, (k, state) -> new ReplicaState(state.readAtNanos(), true, now)));
+    keys.forEach(key ->
+        replicas.computeIfPresent(
+            key, (k, state) -> new ReplicaState(state.readAtNanos(), true, now)));
   }
 
   /// Records a suspect replica whose checksums are valid. Only the leader has the digest that shows

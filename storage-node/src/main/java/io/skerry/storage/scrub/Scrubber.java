@@ -235,12 +235,9 @@ public final class Scrubber implements AutoCloseable {
   private Optional<String> findCorruption(ChunkKey key, LongSupplier bytesPerSecond) {
     try {
       Optional<ChunkRecord> chunk = nodeState.allDisks().find(key);
-      chunk.ifPresent(
-          replica ->
-              ChunkVerification.verify(
-                  nodeState.allDisks(),
-                  replica,
-                  bytes -> throttle(bytes, bytesPerSecond.getAsLong())));
+      chunk.ifPresent(replica ->
+          ChunkVerification.verify(
+              nodeState.allDisks(), replica, bytes -> throttle(bytes, bytesPerSecond.getAsLong())));
       return Optional.empty();
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();

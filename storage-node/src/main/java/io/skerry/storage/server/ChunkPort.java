@@ -83,9 +83,8 @@ final class ChunkPort implements AutoCloseable {
               .sslContext(Sockets.tls(TlsContexts.server(tls)))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
-              .channelFactory(
-                  () ->
-                      Sockets.server(connections::accept, onConnect.andThen(congestion::register)))
+              .channelFactory(() ->
+                  Sockets.server(connections::accept, onConnect.andThen(congestion::register)))
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
               .executor(Runnable::run) // only looks up the method and selects the call's executor
               .callExecutor(new RequesterInterceptor(calls.pool()))

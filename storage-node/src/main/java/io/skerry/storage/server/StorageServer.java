@@ -285,10 +285,9 @@ public final class StorageServer implements Daemon.Server {
   private DiskReport diskReport() {
     disks
         .hungDisk()
-        .ifPresent(
-            reason -> {
-              throw new ChunkRefusedException(ErrorCode.NOT_SERVING, reason);
-            });
+        .ifPresent(reason -> {
+          throw new ChunkRefusedException(ErrorCode.NOT_SERVING, reason);
+        });
     return new DiskReport(
         disks.space(),
         config.cache().bytes(),

@@ -113,13 +113,12 @@ final class ChunkDatabase implements AutoCloseable {
   /// Moves the index from the write-ahead log to table files.
   void flush() {
     var _ =
-        write(
-            open -> {
-              try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
-                open.db().flush(options, List.of(open.ledger(), open.chunks()));
-                return true;
-              }
-            });
+        write(open -> {
+          try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
+            open.db().flush(options, List.of(open.ledger(), open.chunks()));
+            return true;
+          }
+        });
   }
 
   /// Deletes the files of segments that were dropped during a read. RocksDB keeps them until its
@@ -189,11 +188,10 @@ final class ChunkDatabase implements AutoCloseable {
 
   void release(Snapshot snapshot) {
     var _ =
-        use(
-            open -> {
-              open.db().releaseSnapshot(snapshot);
-              return true;
-            });
+        use(open -> {
+          open.db().releaseSnapshot(snapshot);
+          return true;
+        });
   }
 
   /// Returns the stall detector for synced writes.

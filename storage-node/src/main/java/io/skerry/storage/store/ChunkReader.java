@@ -83,27 +83,24 @@ final class ChunkReader {
 
   private EncryptedRun get(StoredChunk stored, RunReader run) {
     Location location = stored.location();
-    return database.readBlock(
-        handles -> {
-          RocksDB db = handles.db();
-          ColumnFamilyHandle family = handles.families().of(location.segment()).handle();
-          try (ReadOptions options = new ReadOptions().setFillCache(false)) {
-            return run.read(
-                (block, into, at) -> {
-                  byte[] key = SegmentFormat.key(location.segment(), location.offset(), block);
-                  return db.get(family, options, key, 0, key.length, into, at, into.length - at);
-                });
-          }
+    return database.readBlock(handles -> {
+      RocksDB db = handles.db();
+      ColumnFamilyHandle family = handles.families().of(location.segment()).handle();
+      try (ReadOptions options = new ReadOptions().setFillCache(false)) {
+        return run.read((block, into, at) -> {
+          byte[] key = SegmentFormat.key(location.segment(), location.offset(), block);
+          return db.get(family, options, key, 0, key.length, into, at, into.length - at);
         });
+      }
+    });
   }
 
   private EncryptedRun scan(Path file, StoredChunk stored, RunReader run) {
-    return database.readBlock(
-        _ -> {
-          try (SegmentScanner scanner = new SegmentScanner(file, stored)) {
-            return run.read(scanner::read);
-          }
-        });
+    return database.readBlock(_ -> {
+      try (SegmentScanner scanner = new SegmentScanner(file, stored)) {
+        return run.read(scanner::read);
+      }
+    });
   }
 
   void release(EncryptedRun run) {

@@ -157,17 +157,16 @@ final class CommitLoop implements CommitGroup.Log, AutoCloseable {
 
   private boolean commit(List<PendingChange> changes) {
     try (var _ = database.syncs().begin()) {
-      return database.write(
-          handles -> {
-            IndexUpdate update = new IndexUpdate(handles);
-            for (PendingChange pending : changes) {
-              pending.change().applyTo(update);
-            }
-            long startNanos = System.nanoTime();
-            update.commit();
-            database.latency().sync().recordSince(startNanos);
-            return true;
-          });
+      return database.write(handles -> {
+        IndexUpdate update = new IndexUpdate(handles);
+        for (PendingChange pending : changes) {
+          pending.change().applyTo(update);
+        }
+        long startNanos = System.nanoTime();
+        update.commit();
+        database.latency().sync().recordSince(startNanos);
+        return true;
+      });
     } catch (RuntimeException e) {
       fail(changes, e);
       return false;

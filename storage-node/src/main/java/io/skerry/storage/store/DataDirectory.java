@@ -257,12 +257,11 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   public synchronized void raise(long newest) throws IOException {
     if (newest > incarnation.get()) {
       var _ =
-          onDisk(
-              () -> {
-                identityFile.write(
-                    new IdentityFile.Identity(identity.cluster(), identity.node(), newest));
-                return true;
-              });
+          onDisk(() -> {
+            identityFile.write(
+                new IdentityFile.Identity(identity.cluster(), identity.node(), newest));
+            return true;
+          });
       incarnation.set(newest);
     }
   }
@@ -293,11 +292,10 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       var _ =
           store
               .calls()
-              .call(
-                  () -> {
-                    action.run();
-                    return true;
-                  });
+              .call(() -> {
+                action.run();
+                return true;
+              });
     } catch (ChunkRefusedException e) {
       // The health check already reports the disk.
     }
@@ -312,14 +310,13 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     try {
       return store
           .calls()
-          .call(
-              () -> {
-                try {
-                  return work.run();
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          .call(() -> {
+            try {
+              return work.run();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
     } catch (UncheckedIOException | ChunkRefusedException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -179,11 +179,10 @@ public final class RocksChunkStore implements DiskStore {
   private synchronized CompletableFuture<Void> dropUnreadable(ChunkKey key) {
     Ledger.Total surplus = surplus(key);
     CompletableFuture<Void> done =
-        commits.submit(
-            update -> {
-              update.removeRow(key);
-              update.changeTotal(key, total -> total.minus(surplus));
-            });
+        commits.submit(update -> {
+          update.removeRow(key);
+          update.changeTotal(key, total -> total.minus(surplus));
+        });
     var _ = done.handle((_, _) -> true).join();
     return done;
   }

@@ -42,13 +42,12 @@ record RocksInventory(ChunkDatabase database, Snapshot snapshot) implements Chun
   }
 
   private Ledger.Total storedTotal(int pg, int group) {
-    return database.readIndex(
-        handles -> {
-          try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
-            return Ledger.Total.decode(
-                Ledger.orEmpty(handles.db().get(options, Ledger.totalKey(group, pg))));
-          }
-        });
+    return database.readIndex(handles -> {
+      try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
+        return Ledger.Total.decode(
+            Ledger.orEmpty(handles.db().get(options, Ledger.totalKey(group, pg))));
+      }
+    });
   }
 
   /// Scans a placement group and returns the part of its total that no readable row explains.
@@ -73,15 +72,14 @@ record RocksInventory(ChunkDatabase database, Snapshot snapshot) implements Chun
   @Override
   public Optional<ChunkRecord> find(ChunkKey key) {
     byte[] row = ChunkKeys.row(key);
-    return database.readIndex(
-        handles -> {
-          try (ReadOptions options = new ReadOptions()) {
-            byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
-            return value == null
-                ? Optional.empty()
-                : ChunkRowCodec.tryDecode(row, value).map(StoredChunk::chunk);
-          }
-        });
+    return database.readIndex(handles -> {
+      try (ReadOptions options = new ReadOptions()) {
+        byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
+        return value == null
+            ? Optional.empty()
+            : ChunkRowCodec.tryDecode(row, value).map(StoredChunk::chunk);
+      }
+    });
   }
 
   @Override

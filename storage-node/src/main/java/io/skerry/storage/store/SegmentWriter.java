@@ -65,23 +65,22 @@ final class SegmentWriter implements AutoCloseable {
   /// Enables `O_DIRECT` for dedicated segments if a trial write succeeds. A failed trial is not a
   /// disk failure: the file system may be full or may not support the flag.
   static boolean tryDirectWrites(ChunkDatabase database, Path trial) {
-    return database.use(
-        handles -> {
-          EnvOptions environment = handles.dedicatedIo().setUseDirectWrites(true);
-          try (SstFileWriter writer = new SstFileWriter(environment, handles.segmentFile())) {
-            writer.open(trial.toString());
-            writer.put(new byte[1], new byte[1]);
-            writer.finish();
-            Files.delete(trial);
-            return true;
-          } catch (RocksDBException | IOException e) {
-            environment.setUseDirectWrites(false); // the next startup removes the trial file
-            log.atInfo()
-                .addKeyValue("error", e.getMessage())
-                .log("direct I/O unavailable, using buffered writes");
-            return false;
-          }
-        });
+    return database.use(handles -> {
+      EnvOptions environment = handles.dedicatedIo().setUseDirectWrites(true);
+      try (SstFileWriter writer = new SstFileWriter(environment, handles.segmentFile())) {
+        writer.open(trial.toString());
+        writer.put(new byte[1], new byte[1]);
+        writer.finish();
+        Files.delete(trial);
+        return true;
+      } catch (RocksDBException | IOException e) {
+        environment.setUseDirectWrites(false); // the next startup removes the trial file
+        log.atInfo()
+            .addKeyValue("error", e.getMessage())
+            .log("direct I/O unavailable, using buffered writes");
+        return false;
+      }
+    });
   }
 
   /// RocksDB deletes a file that it cannot finish, for example on a full disk. Because this file
@@ -171,24 +170,22 @@ final class SegmentWriter implements AutoCloseable {
       run(database.syncs(), writer::finish);
     }
     var _ =
-        database.write(
-            handles -> {
-              try (var _ = database.syncs().begin()) {
-                handles.families().of(id).ingest(path);
-                return true;
-              }
-            });
+        database.write(handles -> {
+          try (var _ = database.syncs().begin()) {
+            handles.families().of(id).ingest(path);
+            return true;
+          }
+        });
   }
 
   /// Retires the segment after a failure, because the end of the file is then unknown.
   private void run(DiskStallDetector detector, Step step) {
     try (var _ = detector.begin()) {
       var _ =
-          database.use(
-              _ -> {
-                step.run();
-                return true;
-              });
+          database.use(_ -> {
+            step.run();
+            return true;
+          });
     } catch (RuntimeException e) {
       retire();
       throw e;

@@ -96,11 +96,10 @@ final class Segments implements AutoCloseable {
       long first = last + 1;
       for (SegmentFamily family : database.use(handles -> handles.families().all())) {
         var _ =
-            database.write(
-                _ -> {
-                  family.drop(first, Long.MAX_VALUE);
-                  return true;
-                });
+            database.write(_ -> {
+              family.drop(first, Long.MAX_VALUE);
+              return true;
+            });
       }
     } catch (ChunkRefusedException e) {
       log.atWarn().addKeyValue("error", e.getMessage()).log("cannot check for orphaned segments");
@@ -220,12 +219,11 @@ final class Segments implements AutoCloseable {
   /// Deletes a frozen segment. After a crash during ingestion, it may exist under both names.
   void drop(long segment) {
     var _ =
-        database.write(
-            handles -> {
-              Files.deleteIfExists(unsealedFile(segment));
-              handles.families().of(segment).drop(segment, segment + 1);
-              return true;
-            });
+        database.write(handles -> {
+          Files.deleteIfExists(unsealedFile(segment));
+          handles.families().of(segment).drop(segment, segment + 1);
+          return true;
+        });
     unsealed.remove(segment);
     retired.remove(segment);
   }

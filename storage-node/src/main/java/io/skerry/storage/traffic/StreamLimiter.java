@@ -116,13 +116,12 @@ public final class StreamLimiter {
             .filter(it -> it.state == State.ADMITTED)
             .max(Comparator.comparingInt(it -> usage(it).streams))
             .filter(it -> usage(it).streams >= 2 * (usage(permit).streams + 1));
-    victim.ifPresent(
-        it -> {
-          started.remove(it);
-          updateUsage(it, -1, -1);
-          it.state = State.RELEASED;
-          timer.execute(it.onRejected);
-        });
+    victim.ifPresent(it -> {
+      started.remove(it);
+      updateUsage(it, -1, -1);
+      it.state = State.RELEASED;
+      timer.execute(it.onRejected);
+    });
     return victim.isPresent();
   }
 

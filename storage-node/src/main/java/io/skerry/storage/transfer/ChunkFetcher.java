@@ -131,11 +131,10 @@ public final class ChunkFetcher implements ReplicaFetcher {
         .flatMap(plan -> fromShards(task, plan, reasons))
         .or(() -> dueOrigin(task).flatMap(origin -> fromStore(task, origin, reasons)))
         .map(chunk -> new Fetched(chunk, 0))
-        .orElseThrow(
-            () ->
-                new ChunkRefusedException(
-                    ErrorCode.CHUNK_NOT_FOUND,
-                    "no source could provide " + task.key() + ": " + reasons));
+        .orElseThrow(() ->
+            new ChunkRefusedException(
+                ErrorCode.CHUNK_NOT_FOUND,
+                "no source could provide " + task.key() + ": " + reasons));
   }
 
   private Optional<ChunkRecord> fromShards(

@@ -94,10 +94,9 @@ final class DiskChangesTest {
 
   private List<String> states() {
     return disks.statuses().stream()
-        .map(
-            it ->
-                it.directory().getFileName()
-                    + (it.draining() ? " draining" : it.failure().map(_ -> " failed").orElse("")))
+        .map(it ->
+            it.directory().getFileName()
+                + (it.draining() ? " draining" : it.failure().map(_ -> " failed").orElse("")))
         .toList();
   }
 
@@ -109,11 +108,10 @@ final class DiskChangesTest {
     await()
         .pollInterval(Duration.ofMillis(20))
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              disks.closeFinished();
-              return condition.call();
-            });
+        .until(() -> {
+          disks.closeFinished();
+          return condition.call();
+        });
   }
 
   private void untilStates(String... expected) {
@@ -248,11 +246,10 @@ final class DiskChangesTest {
     untilStates("a failed", "b");
     Files.move(dir.resolve("away"), dir.resolve("a"));
 
-    until(
-        () -> {
-          disks.configure(paths("b"));
-          return states().equals(List.of("a draining", "b"));
-        });
+    until(() -> {
+      disks.configure(paths("b"));
+      return states().equals(List.of("a draining", "b"));
+    });
 
     assertStoredOnce();
   }
@@ -335,11 +332,10 @@ final class DiskChangesTest {
     untilStates("a", "b failed");
 
     Files.createDirectory(dir.resolve("b"));
-    until(
-        () -> {
-          disks.configure(paths("a", "b"));
-          return states().equals(List.of("a", "b"));
-        });
+    until(() -> {
+      disks.configure(paths("a", "b"));
+      return states().equals(List.of("a", "b"));
+    });
     startMoves();
     until(() -> status("b").chunks() > CHUNKS / 4);
     assertStoredOnce();

@@ -73,11 +73,10 @@ class HungDiskMonitorTest {
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              monitor.check();
-              return bad.hasFailed();
-            });
+        .until(() -> {
+          monitor.check();
+          return bad.hasFailed();
+        });
 
     assertInstanceOf(
         ChunkRefusedException.class,

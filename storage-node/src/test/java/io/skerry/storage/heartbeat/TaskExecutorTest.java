@@ -67,36 +67,34 @@ final class TaskExecutorTest {
 
   @Test
   void fullDiskIsNotReportedAsFetchFailure() throws Exception {
-    onFullDisk(
-        executor -> {
-          executor.fetch(
-              new ReplicationTask(key(1), 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
-          await().until(() -> executor.queued() == 0);
-          assertEquals(0, results.size());
-        });
+    onFullDisk(executor -> {
+      executor.fetch(
+          new ReplicationTask(key(1), 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
+      await().until(() -> executor.queued() == 0);
+      assertEquals(0, results.size());
+    });
   }
 
   @Test
   void p6ReadBackReportsForgedAndMissingReplicas() throws Exception {
     TestChunk chunk = TestChunk.random(1, 10_000, 4_096);
-    onFullDisk(
-        executor -> {
-          chunk.storeIn(executor.store(), key(1));
-          chunk.forged().storeIn(executor.store(), key(2));
-          for (int i = 1; i <= 3; i++) {
-            executor.readBack(
-                new ReplicationTask(
-                    key(i), 1, chunk.length(), chunk.checksum(), chunk.digest(), List.of()),
-                results);
-          }
-          await().until(() -> executor.queued() == 0);
-          assertEquals(
-              List.of(true, false, false),
-              results.nextBatch().values().stream()
-                  .map(TaskResults.ReadBack.class::isInstance)
-                  .toList());
-          assertEquals(List.of(key(2), key(3)), executor.corruptReplicas().dueReports(1, 9));
-        });
+    onFullDisk(executor -> {
+      chunk.storeIn(executor.store(), key(1));
+      chunk.forged().storeIn(executor.store(), key(2));
+      for (int i = 1; i <= 3; i++) {
+        executor.readBack(
+            new ReplicationTask(
+                key(i), 1, chunk.length(), chunk.checksum(), chunk.digest(), List.of()),
+            results);
+      }
+      await().until(() -> executor.queued() == 0);
+      assertEquals(
+          List.of(true, false, false),
+          results.nextBatch().values().stream()
+              .map(TaskResults.ReadBack.class::isInstance)
+              .toList());
+      assertEquals(List.of(key(2), key(3)), executor.corruptReplicas().dueReports(1, 9));
+    });
   }
 
   @Test

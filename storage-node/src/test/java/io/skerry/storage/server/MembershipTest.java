@@ -236,11 +236,10 @@ final class MembershipTest {
         "s1", ChunkRef.newBuilder().setChunk(ChunkMessages.chunk(chunk(1))).setPg(PG).build());
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                metadata.reports().stream()
-                    .flatMap(r -> r.getDeletedList().stream())
-                    .anyMatch(it -> it.getChunk().equals(ChunkMessages.chunk(chunk(1)))));
+        .until(() ->
+            metadata.reports().stream()
+                .flatMap(r -> r.getDeletedList().stream())
+                .anyMatch(it -> it.getChunk().equals(ChunkMessages.chunk(chunk(1)))));
     assertEquals(
         of(ErrorCode.CHUNK_NOT_FOUND),
         errorOf(() -> alice.read(aliceCapability("s1", chunk(1), ChunkOperation.READ), 0, 0)));

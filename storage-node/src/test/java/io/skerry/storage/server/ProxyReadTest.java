@@ -187,10 +187,8 @@ final class ProxyReadTest {
     var pack = ChunkMessages.chunk(range.pack());
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                metadata.reports().stream()
-                    .anyMatch(it -> it.getSuspectPacksList().contains(pack)));
+        .until(() ->
+            metadata.reports().stream().anyMatch(it -> it.getSuspectPacksList().contains(pack)));
   }
 
   @Test

@@ -85,10 +85,9 @@ final class SigkillDurabilityTest {
                 .toList();
         await()
             .atMost(Duration.ofSeconds(60))
-            .until(
-                () ->
-                    acknowledged.size() >= target
-                        || writers.stream().anyMatch(CompletableFuture::isDone));
+            .until(() ->
+                acknowledged.size() >= target
+                    || writers.stream().anyMatch(CompletableFuture::isDone));
         killing.set(true);
         node.kill();
         writers.forEach(CompletableFuture::join);
@@ -96,11 +95,9 @@ final class SigkillDurabilityTest {
       }
     }
     try (NodeProcess node = NodeProcess.startAndAwaitReady(dir)) {
-      acknowledged.forEach(
-          (id, length) ->
-              assertEquals(
-                  content(id, length).blocks(),
-                  alice.read(capability(id, ChunkOperation.READ), 0, 0)));
+      acknowledged.forEach((id, length) ->
+          assertEquals(
+              content(id, length).blocks(), alice.read(capability(id, ChunkOperation.READ), 0, 0)));
       assertEquals(0, node.stop());
     }
   }
@@ -140,10 +137,9 @@ final class SigkillDurabilityTest {
       List<TestChunkClient> clients = List.of(alice, second, third);
       List<CompletableFuture<Void>> done =
           IntStream.range(0, 64)
-              .mapToObj(
-                  i ->
-                      CompletableFuture.runAsync(
-                          () -> writeAndRead(clients.get(i % 3), chunk, busy), threads))
+              .mapToObj(i ->
+                  CompletableFuture.runAsync(
+                      () -> writeAndRead(clients.get(i % 3), chunk, busy), threads))
               .toList();
       done.forEach(CompletableFuture::join);
       assertTrue(node.isAlive());

@@ -381,13 +381,11 @@ final class StorageServerTest {
     List<ChunkId> ids = IntStream.range(0, 24).mapToObj(i -> newChunk()).toList();
     List<CompletableFuture<Void>> writers =
         ids.stream()
-            .map(
-                id ->
-                    CompletableFuture.runAsync(
-                        () -> {
-                          alice.write(write(id), chunk);
-                          assertEquals(chunk.blocks(), alice.read(read(id), 0, 0));
-                        }))
+            .map(id ->
+                CompletableFuture.runAsync(() -> {
+                  alice.write(write(id), chunk);
+                  assertEquals(chunk.blocks(), alice.read(read(id), 0, 0));
+                }))
             .toList();
     writers.forEach(CompletableFuture::join);
   }

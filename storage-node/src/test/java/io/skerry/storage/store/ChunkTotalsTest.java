@@ -78,15 +78,14 @@ final class ChunkTotalsTest {
 
   private static void assertTotalsMatch(RocksChunkStore store) {
     boolean _ =
-        store.withInventory(
-            inventory -> {
-              for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
-                for (int group = 1; group <= GROUPS; group++) {
-                  assertEquals(sum(inventory, pg, group), inventory.total(pg, group));
-                }
-              }
-              return true;
-            });
+        store.withInventory(inventory -> {
+          for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
+            for (int group = 1; group <= GROUPS; group++) {
+              assertEquals(sum(inventory, pg, group), inventory.total(pg, group));
+            }
+          }
+          return true;
+        });
   }
 
   private static long contentBytes(RocksChunkStore store) {

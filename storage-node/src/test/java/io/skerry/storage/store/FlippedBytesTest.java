@@ -87,11 +87,10 @@ final class FlippedBytesTest {
     var _ =
         disk.store()
             .database()
-            .write(
-                it -> {
-                  it.db().put(it.chunks(), ChunkKeys.row(key(0)), new byte[] {9});
-                  return true;
-                });
+            .write(it -> {
+              it.db().put(it.chunks(), ChunkKeys.row(key(0)), new byte[] {9});
+              return true;
+            });
     disk.delete(range(0, 1));
     assertEquals(
         disk.store().find(key(7)).orElseThrow().digest(),

@@ -191,11 +191,10 @@ final class RocksChunkStoreTest {
     CompletableFuture<Void> blocker =
         store()
             .commits()
-            .submit(
-                _ -> {
-                  reached.complete(null);
-                  gate.join();
-                });
+            .submit(_ -> {
+              reached.complete(null);
+              gate.join();
+            });
     reached.join();
     List<CompletableFuture<Void>> deletions = new ArrayList<>();
     try {

@@ -26,9 +26,8 @@ public final class NodeProcess implements AutoCloseable {
     NodeProcess node = start(dir);
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                Files.readString(dir.directory().resolve("log")).contains("\"message\":\"ready\""));
+        .until(() ->
+            Files.readString(dir.directory().resolve("log")).contains("\"message\":\"ready\""));
     return node;
   }
 

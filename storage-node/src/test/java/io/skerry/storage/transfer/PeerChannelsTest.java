@@ -31,13 +31,12 @@ final class PeerChannelsTest {
       for (int i = 0; i < FAILURES; i++) {
         await()
             .pollInterval(Duration.ofMillis(10))
-            .until(
-                () -> {
-                  var _ = channels.channel(address, name).getState(/* requestConnection= */ true);
-                  try (SocketChannel attempt = failingServer.accept()) {
-                    return attempt != null;
-                  }
-                });
+            .until(() -> {
+              var _ = channels.channel(address, name).getState(/* requestConnection= */ true);
+              try (SocketChannel attempt = failingServer.accept()) {
+                return attempt != null;
+              }
+            });
       }
       assertEquals(
           ConnectivityState.TRANSIENT_FAILURE, channels.channel(address, name).getState(false));

@@ -189,10 +189,8 @@ final class ShardRebuilderTest {
                 shards.get(index).stream().map(ByteBuffer::wrap).toList())
             .digest(),
         sourceNames.stream()
-            .map(
-                name ->
-                    new ReplicationTask.Source(
-                        name, address, FakeMembershipService.sign(capability)))
+            .map(name ->
+                new ReplicationTask.Source(name, address, FakeMembershipService.sign(capability)))
             .toList());
   }
 

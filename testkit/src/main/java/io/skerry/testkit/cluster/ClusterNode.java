@@ -207,12 +207,11 @@ public final class ClusterNode {
 
   private void signal(String signal) {
     requireSeparate();
-    unchecked(
-        () -> {
-          if (!process.signal(signal)) {
-            throw new IllegalStateException(name + " is not running");
-          }
-        });
+    unchecked(() -> {
+      if (!process.signal(signal)) {
+        throw new IllegalStateException(name + " is not running");
+      }
+    });
   }
 
   static void unchecked(Step step) {

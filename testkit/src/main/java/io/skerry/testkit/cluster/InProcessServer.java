@@ -79,14 +79,13 @@ final class InProcessServer {
   private void inBackground(Admission admission) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                admission.await();
-              } catch (Exception e) {
-                fail(e);
-              }
-            });
+        .start(() -> {
+          try {
+            admission.await();
+          } catch (Exception e) {
+            fail(e);
+          }
+        });
   }
 
   /// Stops on another thread, because the caller may be one of the server's own.

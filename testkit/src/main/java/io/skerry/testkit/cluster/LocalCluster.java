@@ -210,15 +210,13 @@ public final class LocalCluster implements AutoCloseable {
     try (Skerry admin = connect("admin")) {
       poll()
           .ignoreExceptions()
-          .until(
-              () -> {
-                Duration waited = Duration.ofNanos(System.nanoTime() - since);
-                return admin.cluster().describe().nodes().stream()
-                        .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
-                    && admin.cluster().health().problems().stream()
-                        .noneMatch(
-                            problem -> problem.subject().kind() == Subject.Kind.METADATA_SERVER);
-              });
+          .until(() -> {
+            Duration waited = Duration.ofNanos(System.nanoTime() - since);
+            return admin.cluster().describe().nodes().stream()
+                    .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
+                && admin.cluster().health().problems().stream()
+                    .noneMatch(problem -> problem.subject().kind() == Subject.Kind.METADATA_SERVER);
+          });
     }
   }
 
@@ -289,11 +287,10 @@ public final class LocalCluster implements AutoCloseable {
   /// same addresses.
   public void restoreMetadata(Path backup) {
     List<ClusterNode> lost = servers().stream().filter(it -> it.name().startsWith("m")).toList();
-    lost.forEach(
-        server -> {
-          server.kill();
-          unchecked(() -> LocalLayout.delete(server.directory()));
-        });
+    lost.forEach(server -> {
+      server.kill();
+      unchecked(() -> LocalLayout.delete(server.directory()));
+    });
     unchecked(() -> initialize("restorer", "backup: " + backup + '\n'));
     lost.forEach(ClusterNode::start);
     awaitLeader(0);
@@ -376,15 +373,14 @@ public final class LocalCluster implements AutoCloseable {
     try (Skerry alice = connect("alice")) {
       poll()
           .ignoreExceptions()
-          .until(
-              () -> {
-                try (FileWriter writer =
-                    alice.files().create(PROBE, CreateOptions.defaults().overwriting())) {
-                  writer.write(new byte[PROBE_BYTES]);
-                }
-                alice.files().delete(PROBE);
-                return true;
-              });
+          .until(() -> {
+            try (FileWriter writer =
+                alice.files().create(PROBE, CreateOptions.defaults().overwriting())) {
+              writer.write(new byte[PROBE_BYTES]);
+            }
+            alice.files().delete(PROBE);
+            return true;
+          });
     }
   }
 

@@ -55,10 +55,8 @@ public final class FakeClock {
         LIBRARIES.stream()
             .filter(Files::exists)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "install faketime: library not found at " + LIBRARIES));
+            .orElseThrow(() ->
+                new IllegalStateException("install faketime: library not found at " + LIBRARIES));
     return Map.of(
         "LD_PRELOAD", library.toString(),
         "FAKETIME_TIMESTAMP_FILE", file.toString(),

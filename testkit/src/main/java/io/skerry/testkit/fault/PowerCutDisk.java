@@ -80,15 +80,14 @@ public final class PowerCutDisk implements AutoCloseable {
 
   /// Unblocks the writes blocked by [#hang].
   public void resume() {
-    freezeProcess.ifPresent(
-        process -> {
-          try {
-            process.getOutputStream().close();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          var _ = process.onExit().join();
-        });
+    freezeProcess.ifPresent(process -> {
+      try {
+        process.getOutputStream().close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      var _ = process.onExit().join();
+    });
     freezeProcess = Optional.empty();
   }
 

@@ -152,11 +152,10 @@ public final class Linearizability<S, O, R> {
     chosen.set(call.number);
     state = after.get();
     call.unlink();
-    call.end.ifPresent(
-        end -> {
-          end.unlink();
-          responsesLeft--;
-        });
+    call.end.ifPresent(end -> {
+      end.unlink();
+      responsesLeft--;
+    });
     return true;
   }
 
@@ -165,11 +164,10 @@ public final class Linearizability<S, O, R> {
     Point<O, R> call = last.call();
     state = last.before();
     chosen.clear(call.number);
-    call.end.ifPresent(
-        end -> {
-          end.relink();
-          responsesLeft++;
-        });
+    call.end.ifPresent(end -> {
+      end.relink();
+      responsesLeft++;
+    });
     call.relink();
     return call;
   }

@@ -56,10 +56,9 @@ public final class Minio implements AutoCloseable {
       await("MinIO; see " + directory.resolve("minio.log"))
           .atMost(START_TIMEOUT)
           .ignoreExceptions()
-          .until(
-              () ->
-                  !client.listBuckets().buckets().isEmpty()
-                      || client.createBucket(it -> it.bucket(BUCKET)) != null);
+          .until(() ->
+              !client.listBuckets().buckets().isEmpty()
+                  || client.createBucket(it -> it.bucket(BUCKET)) != null);
     } catch (RuntimeException e) {
       close();
       throw e;

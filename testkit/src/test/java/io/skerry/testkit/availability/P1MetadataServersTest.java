@@ -145,12 +145,11 @@ class P1MetadataServersTest {
     try (Skerry reader = Skerry.connect(config)) {
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                assertTrue(reader.files().exists("/demo"));
-                reader.files().exists("/demo/f" + reader.metadataCache().misses());
-                return reader.metadataCache().followerReads() > 0;
-              });
+          .until(() -> {
+            assertTrue(reader.files().exists("/demo"));
+            reader.files().exists("/demo/f" + reader.metadataCache().misses());
+            return reader.metadataCache().followerReads() > 0;
+          });
     }
   }
 
@@ -224,11 +223,10 @@ class P1MetadataServersTest {
     try {
       await()
           .atMost(RESTART_TIMEOUT)
-          .ignoreExceptionsMatching(
-              failure -> {
-                reason.set(failure.toString());
-                return failure instanceof IOException;
-              })
+          .ignoreExceptionsMatching(failure -> {
+            reason.set(failure.toString());
+            return failure instanceof IOException;
+          })
           .untilAsserted(step);
     } catch (ConditionTimeoutException e) {
       throw new IllegalStateException(reason.get() + cluster.logTails(names), e);

@@ -221,11 +221,10 @@ final class P1OutageTest {
       NODES.forEach(cluster::kill);
       Future<byte[]> read = threads.submit(() -> Contents.read(files, "/out/existing"));
       Future<?> write =
-          threads.submit(
-              () -> {
-                Contents.write(files, "/out/hard", DATA);
-                return true;
-              });
+          threads.submit(() -> {
+            Contents.write(files, "/out/hard", DATA);
+            return true;
+          });
       try {
         await().atMost(TIMEOUT).until(client::isWaitingForCluster);
         proxy.restore();

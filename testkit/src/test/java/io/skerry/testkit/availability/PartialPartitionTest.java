@@ -60,10 +60,9 @@ final class PartialPartitionTest {
       await().atMost(TIMEOUT).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  HealthQueries.problems(admin.cluster(), ProblemCode.METADATA_LINK_DOWN).stream()
-                      .anyMatch(it -> it.affected().contains(Subject.metadataServer(preferred))));
+          .until(() ->
+              HealthQueries.problems(admin.cluster(), ProblemCode.METADATA_LINK_DOWN).stream()
+                  .anyMatch(it -> it.affected().contains(Subject.metadataServer(preferred))));
       admin.files().createDirectory("/demo/meanwhile", 0755);
 
       network.heal();

@@ -94,10 +94,9 @@ final class ShortOutageTest {
       await()
           .atMost(LEASE.multipliedBy(15))
           .pollInterval(LEASE.multipliedBy(3)) // polling earlier would renew it
-          .untilAsserted(
-              () ->
-                  assertThrows(
-                      StatusRuntimeException.class, () -> sessions.renewSession(renewal(session))));
+          .untilAsserted(() ->
+              assertThrows(
+                  StatusRuntimeException.class, () -> sessions.renewSession(renewal(session))));
     }
   }
 

@@ -138,10 +138,9 @@ class P1BackupTest {
     admin.cluster().deleteNamespace("lake", /* recursive= */ true);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                admin.cluster().health().activities().stream()
-                    .noneMatch(it -> it.code() == NoticeCode.NAMESPACE_PURGE));
+        .until(() ->
+            admin.cluster().health().activities().stream()
+                .noneMatch(it -> it.code() == NoticeCode.NAMESPACE_PURGE));
   }
 
   private static String path(int i) {

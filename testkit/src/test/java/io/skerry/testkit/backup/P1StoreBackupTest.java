@@ -108,12 +108,11 @@ class P1StoreBackupTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              files.delete("/demo/file-0");
-              Contents.write(files, "/demo/file-0", Contents.of(0, FILE_BYTES));
-              return backups.list().stream().anyMatch(it -> it.complete() && it.id() > 4);
-            });
+        .until(() -> {
+          files.delete("/demo/file-0");
+          Contents.write(files, "/demo/file-0", Contents.of(0, FILE_BYTES));
+          return backups.list().stream().anyMatch(it -> it.complete() && it.id() > 4);
+        });
     backups.setSchedule(BackupSchedule.OFF);
     List<BackupStatus> retained = backups.list();
     assertEquals(1, retained.size(), retained::toString);

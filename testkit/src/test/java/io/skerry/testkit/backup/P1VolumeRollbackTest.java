@@ -190,10 +190,9 @@ class P1VolumeRollbackTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              String problems = admin.cluster().health().problems().toString();
-              assertTrue(problems.contains(text), problems);
-            });
+        .untilAsserted(() -> {
+          String problems = admin.cluster().health().problems().toString();
+          assertTrue(problems.contains(text), problems);
+        });
   }
 }

@@ -88,15 +88,14 @@ class StandaloneTest {
         await()
             .atMost(TIMEOUT)
             .ignoreExceptions()
-            .untilAsserted(
-                () -> {
-                  HealthReport report = admin.cluster().health();
-                  assertEquals(List.of(), report.problems());
-                  assertEquals(
-                      List.of(NoticeCode.NO_COMPLETE_BACKUP),
-                      report.warnings().stream().map(HealthNotice::code).toList());
-                  assertEquals(0, report.missingReplicas());
-                });
+            .untilAsserted(() -> {
+              HealthReport report = admin.cluster().health();
+              assertEquals(List.of(), report.problems());
+              assertEquals(
+                  List.of(NoticeCode.NO_COMPLETE_BACKUP),
+                  report.warnings().stream().map(HealthNotice::code).toList());
+              assertEquals(0, report.missingReplicas());
+            });
       }
       cli().succeed("ls", "/data"); // discovers the new metadata servers
     }
@@ -120,10 +119,8 @@ class StandaloneTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () ->
-                admin.cluster().describe().groups().stream()
-                    .allMatch(it -> it.members().size() == 3));
+        .until(() ->
+            admin.cluster().describe().groups().stream().allMatch(it -> it.members().size() == 3));
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> cli().succeed("namespace", "set", "data", "replicas=3"));

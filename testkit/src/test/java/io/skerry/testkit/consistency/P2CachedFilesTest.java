@@ -73,17 +73,16 @@ class P2CachedFilesTest {
   /// Verifies that `change` invalidates both the cached entry and the prefetched open.
   private void assertInvalidates(String name, Executable change) throws Throwable {
     AtomicReference<CachedFiles.PrefetchedFile> opened = new AtomicReference<>();
-    eventually(
-        () -> {
-          CachedFiles.PrefetchedFile prefetched =
-              CachedFiles.of(bob.files())
-                  .prefetchFiles(List.of(path("none"), path(name)))
-                  .getLast()
-                  .orElseThrow();
-          prefetched.reader().close();
-          opened.set(prefetched);
-          return isCachedAfterListing(name) && prefetched.current().getAsBoolean();
-        });
+    eventually(() -> {
+      CachedFiles.PrefetchedFile prefetched =
+          CachedFiles.of(bob.files())
+              .prefetchFiles(List.of(path("none"), path(name)))
+              .getLast()
+              .orElseThrow();
+      prefetched.reader().close();
+      opened.set(prefetched);
+      return isCachedAfterListing(name) && prefetched.current().getAsBoolean();
+    });
     change.execute();
     assertFalse(Objects.requireNonNull(opened.get()).current().getAsBoolean(), name);
     assertFalse(isCached(name), name);
@@ -91,30 +90,28 @@ class P2CachedFilesTest {
 
   @Test
   void burstOfLookupsListsTheDirectory() throws Exception {
-    eventually(
-        () -> {
-          String burst = UUID.randomUUID().toString();
-          writer.createDirectory(path(burst), 0755);
-          EntryAttributes mode = EntryAttributes.ofMode(0755);
-          writer.createAll(
-              IntStream.range(0, 100)
-                  .mapToObj(i -> NewEntry.directory(path(burst + "/" + i), mode))
-                  .toList());
-          for (int i = 0; i < 99 && !isCached(burst + "/99"); i++) {
-            CachedFiles.of(bob.files()).lookup(path(burst + "/" + i));
-            Thread.sleep(20); // Entries are delegated only after a cooldown.
-          }
-          return isCached(burst + "/99");
-        });
+    eventually(() -> {
+      String burst = UUID.randomUUID().toString();
+      writer.createDirectory(path(burst), 0755);
+      EntryAttributes mode = EntryAttributes.ofMode(0755);
+      writer.createAll(
+          IntStream.range(0, 100)
+              .mapToObj(i -> NewEntry.directory(path(burst + "/" + i), mode))
+              .toList());
+      for (int i = 0; i < 99 && !isCached(burst + "/99"); i++) {
+        CachedFiles.of(bob.files()).lookup(path(burst + "/" + i));
+        Thread.sleep(20); // Entries are delegated only after a cooldown.
+      }
+      return isCached(burst + "/99");
+    });
   }
 
   @Test
   void listingIsPrefetchedFromAnyName() throws Exception {
-    eventually(
-        () -> {
-          CachedFiles.of(bob.files()).prefetchListing(directory, "b", 2);
-          return isCached("c") && isCached("d");
-        });
+    eventually(() -> {
+      CachedFiles.of(bob.files()).prefetchListing(directory, "b", 2);
+      return isCached("c") && isCached("d");
+    });
     assertFalse(isCached("b") || isCached("e"));
   }
 
@@ -132,12 +129,11 @@ class P2CachedFilesTest {
 
   @Test
   void cachedPageEntriesSurviveSiblingChangesButNotLossOfAccess() throws Exception {
-    eventually(
-        () -> {
-          eventually(this::isListingCached);
-          writer.exchange(path("a"), path("b"));
-          return isCached("stays");
-        });
+    eventually(() -> {
+      eventually(this::isListingCached);
+      writer.exchange(path("a"), path("b"));
+      return isCached("stays");
+    });
     writer.setMode(directory, 0700);
     assertFalse(isCached("stays"));
   }
@@ -149,10 +145,9 @@ class P2CachedFilesTest {
 
   @Test
   void unchangedEntriesAreCachedWhileSiblingsChange() {
-    eventually(
-        () -> {
-          writer.exchange(path("a"), path("b"));
-          return isCachedAfterListing("stays") && !isCached("a");
-        });
+    eventually(() -> {
+      writer.exchange(path("a"), path("b"));
+      return isCachedAfterListing("stays") && !isCached("a");
+    });
   }
 }

@@ -79,11 +79,10 @@ class P2DelegationTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              lookup.call();
-              return client.metadataCache().hits() > before;
-            });
+        .until(() -> {
+          lookup.call();
+          return client.metadataCache().hits() > before;
+        });
   }
 
   @Test
@@ -160,13 +159,12 @@ class P2DelegationTest {
       create(reader, directory + "/f");
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                assertTrue(reader.files().exists(directory + "/own"), "must see its own write");
-                reader.files().exists(directory + '/' + reader.metadataCache().misses());
-                return reader.metadataCache().followerReads() > 0
-                    || cluster.awaitLeader(DATA_GROUP).equals(local);
-              });
+          .until(() -> {
+            assertTrue(reader.files().exists(directory + "/own"), "must see its own write");
+            reader.files().exists(directory + '/' + reader.metadataCache().misses());
+            return reader.metadataCache().followerReads() > 0
+                || cluster.awaitLeader(DATA_GROUP).equals(local);
+          });
       long before = reader.metadataCache().followerReads();
       others.forEach(cluster::pause);
       try {
@@ -211,14 +209,12 @@ class P2DelegationTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
-          .until(
-              () -> {
-                long before = one.metadataCache().hits();
-                try (FileReader reader = one.files().open("/demo/content")) {
-                  return one.metadataCache().hits() > before
-                      && reader.read(0, new byte[1], 0, 1) == 1;
-                }
-              });
+          .until(() -> {
+            long before = one.metadataCache().hits();
+            try (FileReader reader = one.files().open("/demo/content")) {
+              return one.metadataCache().hits() > before && reader.read(0, new byte[1], 0, 1) == 1;
+            }
+          });
       Contents.overwrite(other.files(), "/demo/content", Contents.of(2, 200_000));
       assertArrayEquals(Contents.of(2, 200_000), Contents.read(one.files(), "/demo/content"));
     }
@@ -329,16 +325,15 @@ class P2DelegationTest {
     ConcurrentLinkedQueue<String> lines = new ConcurrentLinkedQueue<>();
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try (BufferedReader reader =
-                  new BufferedReader(
-                      new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                reader.lines().forEach(lines::add);
-              } catch (IOException | java.io.UncheckedIOException e) {
-                lines.add("0 0 0 0"); // the process was killed
-              }
-            });
+        .start(() -> {
+          try (BufferedReader reader =
+              new BufferedReader(
+                  new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            reader.lines().forEach(lines::add);
+          } catch (IOException | java.io.UncheckedIOException e) {
+            lines.add("0 0 0 0"); // the process was killed
+          }
+        });
     return lines;
   }
 

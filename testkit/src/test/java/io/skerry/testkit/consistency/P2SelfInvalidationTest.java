@@ -70,17 +70,16 @@ class P2SelfInvalidationTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              var before = one.metadataCache();
-              String path = directory + "/" + counter.incrementAndGet();
-              assertFalse(exists(one, path));
-              create(one, path);
-              assertFalse(exists(one, path + "-not"));
-              var after = one.metadataCache();
-              assertTrue(exists(one, path));
-              return after.misses() == before.misses() && after.recalls() == before.recalls();
-            });
+        .until(() -> {
+          var before = one.metadataCache();
+          String path = directory + "/" + counter.incrementAndGet();
+          assertFalse(exists(one, path));
+          create(one, path);
+          assertFalse(exists(one, path + "-not"));
+          var after = one.metadataCache();
+          assertTrue(exists(one, path));
+          return after.misses() == before.misses() && after.recalls() == before.recalls();
+        });
   }
 
   @Test
@@ -108,21 +107,18 @@ class P2SelfInvalidationTest {
     one.files().createDirectory("/demo/own-removals", 0755);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              String path = "/demo/own-removals/" + counter.incrementAndGet();
-              create(one, path);
-              await()
-                  .atMost(TIMEOUT)
-                  .until(
-                      () ->
-                          CachedFiles.of(one.files()).lookup(path).untilNanos() - System.nanoTime()
-                              > 0);
-              long recalls = one.metadataCache().recalls();
-              one.files().delete(path);
-              assertFalse(exists(one, path));
-              return one.metadataCache().recalls() == recalls;
-            });
+        .until(() -> {
+          String path = "/demo/own-removals/" + counter.incrementAndGet();
+          create(one, path);
+          await()
+              .atMost(TIMEOUT)
+              .until(() ->
+                  CachedFiles.of(one.files()).lookup(path).untilNanos() - System.nanoTime() > 0);
+          long recalls = one.metadataCache().recalls();
+          one.files().delete(path);
+          assertFalse(exists(one, path));
+          return one.metadataCache().recalls() == recalls;
+        });
   }
 
   /// Covers the access patterns of Hadoop and java.nio.
@@ -133,16 +129,15 @@ class P2SelfInvalidationTest {
     one.files().createDirectory(directory, 0755);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              String path = directory + "/" + counter.incrementAndGet();
-              create(one, path);
-              await().atMost(TIMEOUT).until(() -> hitsCache(path, opened));
-              long recalls = one.metadataCache().recalls();
-              one.files().rename(path, path + "-moved", false);
-              assertThrows(SkerryException.class, () -> hitsCache(path, opened));
-              return one.metadataCache().recalls() == recalls;
-            });
+        .until(() -> {
+          String path = directory + "/" + counter.incrementAndGet();
+          create(one, path);
+          await().atMost(TIMEOUT).until(() -> hitsCache(path, opened));
+          long recalls = one.metadataCache().recalls();
+          one.files().rename(path, path + "-moved", false);
+          assertThrows(SkerryException.class, () -> hitsCache(path, opened));
+          return one.metadataCache().recalls() == recalls;
+        });
   }
 
   private boolean hitsCache(String path, boolean opened) throws IOException {
@@ -166,17 +161,16 @@ class P2SelfInvalidationTest {
       Skerry client = thread == 0 ? other : one;
       // Write rarely from the other client, so that the directory is fully cached in between.
       int every = thread == 0 ? 25 : 1;
-      tasks.add(
-          () -> {
-            for (int i = 1; i <= 100; i++) {
-              String path = directory + "/" + counter.incrementAndGet();
-              boolean created = i % every == 0;
-              assertFalse(exists(client, path));
-              create(client, created ? path : directory + "-beside/" + i);
-              assertEquals(created, exists(one, path), path);
-            }
-            return null;
-          });
+      tasks.add(() -> {
+        for (int i = 1; i <= 100; i++) {
+          String path = directory + "/" + counter.incrementAndGet();
+          boolean created = i % every == 0;
+          assertFalse(exists(client, path));
+          create(client, created ? path : directory + "-beside/" + i);
+          assertEquals(created, exists(one, path), path);
+        }
+        return null;
+      });
     }
     try (var threads = Executors.newCachedThreadPool()) {
       for (Future<Void> done : threads.invokeAll(tasks)) {

@@ -164,11 +164,10 @@ final class P2WriteDelegationTest {
   @EnumSource
   void accessWaitsForTheHoldersChanges(Access access) throws Exception {
     try (DelegatedTree tree = tree()) {
-      tree.recallBy(
-          () -> {
-            perform(access, tree, other.files());
-            return access;
-          });
+      tree.recallBy(() -> {
+        perform(access, tree, other.files());
+        return access;
+      });
     }
   }
 
@@ -301,12 +300,9 @@ final class P2WriteDelegationTest {
       List<String> down = List.of("s1", "s2");
       down.forEach(cluster::kill);
       var committed =
-          DelegatedTree.inBackground(
-              () ->
-                  tree.commit(
-                      tree.file("large", 200_000),
-                      tree.chmod("large", 0600),
-                      tree.file("inline", 1)));
+          DelegatedTree.inBackground(() ->
+              tree.commit(
+                  tree.file("large", 200_000), tree.chmod("large", 0600), tree.file("inline", 1)));
       for (int i = 0; i < 2; i++) { // outlasts the commit's first attempt
         assertInstanceOf(
             CreateOutcome.Failed.class,

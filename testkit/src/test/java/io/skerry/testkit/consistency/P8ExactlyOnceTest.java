@@ -62,14 +62,13 @@ class P8ExactlyOnceTest {
 
       proxy.dropReplies();
       CompletableFuture<FileStatus> created =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  return alice.files().createDirectory("/demo/second", 0755);
-                } catch (Exception e) {
-                  throw new IllegalStateException(e);
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try {
+              return alice.files().createDirectory("/demo/second", 0755);
+            } catch (Exception e) {
+              throw new IllegalStateException(e);
+            }
+          });
       await().atMost(Duration.ofSeconds(20)).until(() -> observer.files().exists("/demo/second"));
       cluster.kill(leader);
 

@@ -94,18 +94,11 @@ class ClusterBrowserTest {
         .atMost(TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              writeAndRead(files);
-              return browser
-                      .find("[aria-label=Throughput] dl")
-                      .getText()
-                      .matches("(?s)(.*[KM]iB/s){2}")
-                  && browser
-                      .find("[aria-label=Latency] dl")
-                      .getText()
-                      .matches("(?s)(.*\\d m?s){3}");
-            });
+        .until(() -> {
+          writeAndRead(files);
+          return browser.find("[aria-label=Throughput] dl").getText().matches("(?s)(.*[KM]iB/s){2}")
+              && browser.find("[aria-label=Latency] dl").getText().matches("(?s)(.*\\d m?s){3}");
+        });
     browser.driver().navigate().refresh();
     browser.find(".plot[aria-label$='iB/s'] canvas");
     browser.awaitText("Everything, including");
@@ -118,11 +111,10 @@ class ClusterBrowserTest {
     await()
         .atMost(TIMEOUT)
         .pollInSameThread()
-        .until(
-            () -> {
-              writeAndRead(files);
-              return browser.text().matches("(?s).*Busiest namespaces.*demo.*iB/s.*");
-            });
+        .until(() -> {
+          writeAndRead(files);
+          return browser.text().matches("(?s).*Busiest namespaces.*demo.*iB/s.*");
+        });
     browser.awaitRow("admin", "Connected", "Evict");
     browser.inspect("clients");
     browser.open("overview");

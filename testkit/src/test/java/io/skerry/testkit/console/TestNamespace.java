@@ -82,10 +82,9 @@ record TestNamespace(String name, FileSystem files) {
     List<CreateOutcome> outcomes =
         files.createAll(
             names.stream()
-                .map(
-                    it ->
-                        NewEntry.file(
-                            directory + "/" + it, UTF_8.encode(it), EntryAttributes.ofMode(0644)))
+                .map(it ->
+                    NewEntry.file(
+                        directory + "/" + it, UTF_8.encode(it), EntryAttributes.ofMode(0644)))
                 .toList());
     assertEquals(
         List.of(), outcomes.stream().filter(CreateOutcome.Failed.class::isInstance).toList());

@@ -52,11 +52,10 @@ record LibraryAdapter(FileSystem files, String root)
 
   private static void execute(Action action) throws AdapterException {
     boolean _ =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 
   private static Reason reasonOf(ErrorCode code) {
@@ -211,14 +210,13 @@ record LibraryAdapter(FileSystem files, String root)
   @Override
   public void delete(String path) throws AdapterException {
     boolean directory = call(() -> files.stat(resolve(path)).isDirectory());
-    execute(
-        () -> {
-          if (directory) {
-            files.removeDirectory(resolve(path));
-          } else {
-            files.delete(resolve(path));
-          }
-        });
+    execute(() -> {
+      if (directory) {
+        files.removeDirectory(resolve(path));
+      } else {
+        files.delete(resolve(path));
+      }
+    });
   }
 
   @Override
@@ -300,16 +298,14 @@ record LibraryAdapter(FileSystem files, String root)
 
   @Override
   public void setOwner(String path, String owner) throws AdapterException {
-    execute(
-        () ->
-            files.setOwner(resolve(path), Optional.of(owner), Optional.empty(), LinkPolicy.FOLLOW));
+    execute(() ->
+        files.setOwner(resolve(path), Optional.of(owner), Optional.empty(), LinkPolicy.FOLLOW));
   }
 
   @Override
   public void setModified(String path, Instant time) throws AdapterException {
-    execute(
-        () ->
-            files.setTimes(resolve(path), Optional.empty(), Optional.of(time), LinkPolicy.FOLLOW));
+    execute(() ->
+        files.setTimes(resolve(path), Optional.empty(), Optional.of(time), LinkPolicy.FOLLOW));
   }
 
   @Override

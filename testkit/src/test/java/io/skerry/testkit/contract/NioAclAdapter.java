@@ -37,16 +37,15 @@ record NioAclAdapter(Path root) implements AclAdapter {
   @Override
   public void setUsers(String path, Scope scope, Map<String, Integer> permissions)
       throws AdapterException {
-    PathAdapter.execute(
-        () -> {
-          List<AclEntry> acl = new ArrayList<>(view(path).getAcl());
-          acl.removeIf(entry -> entry.flags().equals(flags(scope)));
-          acl.add(allowEntry("OWNER@", 7, scope));
-          for (Map.Entry<String, Integer> user : permissions.entrySet()) {
-            acl.add(allowEntry(user.getKey(), user.getValue(), scope));
-          }
-          view(path).setAcl(acl);
-        });
+    PathAdapter.execute(() -> {
+      List<AclEntry> acl = new ArrayList<>(view(path).getAcl());
+      acl.removeIf(entry -> entry.flags().equals(flags(scope)));
+      acl.add(allowEntry("OWNER@", 7, scope));
+      for (Map.Entry<String, Integer> user : permissions.entrySet()) {
+        acl.add(allowEntry(user.getKey(), user.getValue(), scope));
+      }
+      view(path).setAcl(acl);
+    });
   }
 
   private AclEntry allowEntry(String user, int permissions, Scope scope) throws IOException {

@@ -161,11 +161,10 @@ abstract class NioChannels {
     }
     await()
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              System.gc();
-              return lock.refersTo(null);
-            });
+        .until(() -> {
+          System.gc();
+          return lock.refersTo(null);
+        });
   }
 
   @Test

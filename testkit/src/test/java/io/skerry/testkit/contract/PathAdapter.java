@@ -91,11 +91,10 @@ record PathAdapter(Path root, AclAdapter acls)
 
   static void execute(Action action) throws AdapterException {
     boolean _ =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 
   private static Reason reasonOf(IOException failure) {
@@ -142,26 +141,24 @@ record PathAdapter(Path root, AclAdapter acls)
     @Override
     public byte[] read(long position, int length) throws AdapterException {
       ByteBuffer buffer = ByteBuffer.allocate(length);
-      return call(
-          () -> {
-            while (buffer.hasRemaining()) {
-              if (channel.read(buffer, position + buffer.position()) < 0) {
-                break;
-              }
-            }
-            return Arrays.copyOf(buffer.array(), buffer.position());
-          });
+      return call(() -> {
+        while (buffer.hasRemaining()) {
+          if (channel.read(buffer, position + buffer.position()) < 0) {
+            break;
+          }
+        }
+        return Arrays.copyOf(buffer.array(), buffer.position());
+      });
     }
 
     @Override
     public void write(long position, byte[] bytes) throws AdapterException {
       ByteBuffer buffer = ByteBuffer.wrap(bytes);
-      execute(
-          () -> {
-            while (buffer.hasRemaining()) {
-              channel.write(buffer, position + buffer.position());
-            }
-          });
+      execute(() -> {
+        while (buffer.hasRemaining()) {
+          channel.write(buffer, position + buffer.position());
+        }
+      });
     }
 
     @Override
@@ -208,14 +205,13 @@ record PathAdapter(Path root, AclAdapter acls)
 
   @Override
   public List<String> list(String path) throws AdapterException {
-    return call(
-        () -> {
-          List<String> names = new ArrayList<>();
-          try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(path))) {
-            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
-          }
-          return names;
-        });
+    return call(() -> {
+      List<String> names = new ArrayList<>();
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(path))) {
+        entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+      }
+      return names;
+    });
   }
 
   @Override
@@ -268,19 +264,17 @@ record PathAdapter(Path root, AclAdapter acls)
   public Status status(String path, boolean follow) throws AdapterException {
     LinkOption[] options =
         follow ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
-    return call(
-        () -> {
-          BasicFileAttributes basic =
-              Files.readAttributes(resolve(path), BasicFileAttributes.class, options);
-          Map<String, Object> unix =
-              Files.readAttributes(resolve(path), "unix:mode,nlink", options);
-          return new Status(
-              kind(basic),
-              basic.size(),
-              intAttribute(unix, "mode") & 0777,
-              intAttribute(unix, "nlink"),
-              basic.lastModifiedTime().toInstant());
-        });
+    return call(() -> {
+      BasicFileAttributes basic =
+          Files.readAttributes(resolve(path), BasicFileAttributes.class, options);
+      Map<String, Object> unix = Files.readAttributes(resolve(path), "unix:mode,nlink", options);
+      return new Status(
+          kind(basic),
+          basic.size(),
+          intAttribute(unix, "mode") & 0777,
+          intAttribute(unix, "nlink"),
+          basic.lastModifiedTime().toInstant());
+    });
   }
 
   private static int intAttribute(Map<String, Object> values, String name) {
@@ -329,12 +323,11 @@ record PathAdapter(Path root, AclAdapter acls)
 
   @Override
   public byte[] get(String path, String name) throws AdapterException {
-    return call(
-        () -> {
-          ByteBuffer buffer = ByteBuffer.allocate(view(path).size(name));
-          view(path).read(name, buffer);
-          return buffer.array();
-        });
+    return call(() -> {
+      ByteBuffer buffer = ByteBuffer.allocate(view(path).size(name));
+      view(path).read(name, buffer);
+      return buffer.array();
+    });
   }
 
   @Override

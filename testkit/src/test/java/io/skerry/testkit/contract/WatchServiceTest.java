@@ -177,14 +177,13 @@ class WatchServiceTest {
     WatchService service = watching.newWatchService();
     watcherPath(home).register(service, ENTRY_CREATE);
     CompletableFuture<WatchKey> waiting =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return service.take();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return service.take();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     service.close();
     ExecutionException failure =
         assertThrows(ExecutionException.class, () -> waiting.get(10, TimeUnit.SECONDS));
@@ -214,10 +213,9 @@ class WatchServiceTest {
     try (WatchService service = watching.newWatchService()) {
       watcherPath(home).register(service, ENTRY_CREATE).cancel();
       await()
-          .until(
-              () ->
-                  Thread.getAllStackTraces().keySet().stream()
-                      .noneMatch(it -> it.getName().startsWith("skerry-watch")));
+          .until(() ->
+              Thread.getAllStackTraces().keySet().stream()
+                  .noneMatch(it -> it.getName().startsWith("skerry-watch")));
     }
   }
 

@@ -308,16 +308,14 @@ class P5VolumeCredentialTest {
         FileSystem root = client.files().impersonate(ROOT);
         await()
             .atMost(TIMEOUT)
-            .until(
-                () -> {
-                  Contents.write(root, data(id) + "/f", Contents.of(1, 100_000));
-                  root.delete(data(id) + "/f");
-                  return clients.load(1_000).users().stream()
-                      .filter(it -> it.name().equals(user))
-                      .map(ClusterLoad.Named::rates)
-                      .anyMatch(
-                          it -> it.operationsPerSecond() > 0 && it.writtenBytesPerSecond() > 0);
-                });
+            .until(() -> {
+              Contents.write(root, data(id) + "/f", Contents.of(1, 100_000));
+              root.delete(data(id) + "/f");
+              return clients.load(1_000).users().stream()
+                  .filter(it -> it.name().equals(user))
+                  .map(ClusterLoad.Named::rates)
+                  .anyMatch(it -> it.operationsPerSecond() > 0 && it.writtenBytesPerSecond() > 0);
+            });
         assertTrue(clients.list().stream().anyMatch(it -> it.client().user().equals(user)));
       }
     }

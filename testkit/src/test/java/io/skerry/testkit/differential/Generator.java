@@ -264,9 +264,8 @@ final class Generator {
 
   private static List<String> paths(SortedMap<String, Entry> tree, Set<FileType> filter) {
     return tree.entrySet().stream()
-        .filter(
-            named ->
-                named.getKey().startsWith(TOP + '/') && filter.contains(named.getValue().type()))
+        .filter(named ->
+            named.getKey().startsWith(TOP + '/') && filter.contains(named.getValue().type()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toCollection(ArrayList::new));
   }

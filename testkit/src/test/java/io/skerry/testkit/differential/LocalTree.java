@@ -73,9 +73,8 @@ final class LocalTree {
     SortedMap<String, String> xattrs = new TreeMap<>();
     if (type == FileType.REGULAR || type == FileType.DIRECTORY) {
       Files.readAttributes(path, "user:*")
-          .forEach(
-              (name, value) ->
-                  xattrs.put("user." + name, HexFormat.of().formatHex((byte[]) value)));
+          .forEach((name, value) ->
+              xattrs.put("user." + name, HexFormat.of().formatHex((byte[]) value)));
     }
     return xattrs;
   }

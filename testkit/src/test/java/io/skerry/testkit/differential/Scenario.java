@@ -135,11 +135,10 @@ final class Scenario {
   /// default ACL, so that shared files stay shared.
   private static boolean targetAclDecides(SortedMap<String, Entry> before, String path) {
     return before.entrySet().stream()
-        .anyMatch(
-            it ->
-                (it.getKey().equals(path) && !it.getValue().acl().isEmpty())
-                    || ((path + '/').startsWith(it.getKey() + '/')
-                        && !it.getValue().defaultAcl().isEmpty()));
+        .anyMatch(it ->
+            (it.getKey().equals(path) && !it.getValue().acl().isEmpty())
+                || ((path + '/').startsWith(it.getKey() + '/')
+                    && !it.getValue().defaultAcl().isEmpty()));
   }
 
   private String relativeLocal() {
@@ -174,15 +173,14 @@ final class Scenario {
     SortedMap<String, Entry> actual = side == Side.LOCAL ? LocalTree.read(local) : cluster.read();
     expected.put(side, wanted);
     finished |= !canContinue(side, wanted);
-    wanted.forEach(
-        (path, entry) -> {
-          Entry other = actual.remove(path);
-          if (other == null) {
-            discrepancies.add(side + "/" + path + ": missing " + entry.type());
-          } else {
-            compareEntries(side, path, entry, other, tolerance);
-          }
-        });
+    wanted.forEach((path, entry) -> {
+      Entry other = actual.remove(path);
+      if (other == null) {
+        discrepancies.add(side + "/" + path + ": missing " + entry.type());
+      } else {
+        compareEntries(side, path, entry, other, tolerance);
+      }
+    });
     actual.forEach(
         (path, entry) -> discrepancies.add(side + "/" + path + ": extra " + entry.type()));
   }
@@ -192,18 +190,17 @@ final class Scenario {
     Map<String, String> found = actual.properties();
     wanted
         .properties()
-        .forEach(
-            (property, value) -> {
-              String other = withTwinPaths(found.getOrDefault(property, ""));
-              if (!value.equals(other)) {
-                finished = true;
-                if (!tolerance.test(path, property, wanted, actual)) {
-                  discrepancies.add(
-                      "%s (%s): %s: expected %s, was %s"
-                          .formatted(side + "/" + path, wanted.type(), property, value, other));
-                }
-              }
-            });
+        .forEach((property, value) -> {
+          String other = withTwinPaths(found.getOrDefault(property, ""));
+          if (!value.equals(other)) {
+            finished = true;
+            if (!tolerance.test(path, property, wanted, actual)) {
+              discrepancies.add(
+                  "%s (%s): %s: expected %s, was %s"
+                      .formatted(side + "/" + path, wanted.type(), property, value, other));
+            }
+          }
+        });
   }
 
   /// Checks that further commands stay confined (see [Generator]), and that no absolute link leads
@@ -212,11 +209,10 @@ final class Scenario {
     return tree.containsKey(Generator.TOP)
         && tree.entrySet().stream()
             .filter(named -> named.getValue().type() == FileType.SYMBOLIC_LINK)
-            .allMatch(
-                link -> {
-                  String text = link.getValue().content();
-                  return link.getKey().startsWith(Generator.TOP + '/')
-                      && (!text.startsWith("/") || text.startsWith(twin(side) + "/"));
-                });
+            .allMatch(link -> {
+              String text = link.getValue().content();
+              return link.getKey().startsWith(Generator.TOP + '/')
+                  && (!text.startsWith("/") || text.startsWith(twin(side) + "/"));
+            });
   }
 }

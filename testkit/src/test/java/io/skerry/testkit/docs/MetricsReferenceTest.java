@@ -164,13 +164,12 @@ final class MetricsReferenceTest {
     return FAMILY
         .matcher(text)
         .results()
-        .map(
-            it ->
-                new Metric(
-                    it.group(2),
-                    it.group(3),
-                    findAll("\\b(?!le=)\\w+(?==\")", it.group(4)),
-                    Objects.toString(it.group(1), "")))
+        .map(it ->
+            new Metric(
+                it.group(2),
+                it.group(3),
+                findAll("\\b(?!le=)\\w+(?==\")", it.group(4)),
+                Objects.toString(it.group(1), "")))
         .sorted(Comparator.comparing(Metric::name))
         .toList();
   }
@@ -186,12 +185,11 @@ final class MetricsReferenceTest {
   @Test
   void referenceIsUpToDate() throws IOException {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    BY_ROLE.forEach(
-        (role, metrics) -> {
-          page.append("\n## ").append(role).append("\n\n");
-          page.append("| Name | Type | Labels | Description |\n|---|---|---|---|\n");
-          metrics.forEach(metric -> page.append(metric.row()));
-        });
+    BY_ROLE.forEach((role, metrics) -> {
+      page.append("\n## ").append(role).append("\n\n");
+      page.append("| Name | Type | Labels | Description |\n|---|---|---|---|\n");
+      metrics.forEach(metric -> page.append(metric.row()));
+    });
     if (Boolean.getBoolean("skerry.updateGolden")) {
       Files.writeString(PAGE, page);
     }

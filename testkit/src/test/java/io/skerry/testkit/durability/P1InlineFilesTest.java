@@ -72,10 +72,9 @@ class P1InlineFilesTest {
   private static void createAll(Skerry alice, String prefix) {
     List<NewEntry> files =
         IntStream.range(0, BATCH)
-            .mapToObj(
-                i ->
-                    NewEntry.file(
-                        prefix + i, ByteBuffer.wrap(content(i)), EntryAttributes.ofMode(0644)))
+            .mapToObj(i ->
+                NewEntry.file(
+                    prefix + i, ByteBuffer.wrap(content(i)), EntryAttributes.ofMode(0644)))
             .toList();
     for (CreateOutcome outcome : alice.files().createAll(files)) {
       assertTrue(outcome instanceof CreateOutcome.Created, outcome::toString);
@@ -114,11 +113,10 @@ class P1InlineFilesTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () ->
-                  admin.cluster().describe().nodes().stream()
-                      .filter(node -> STORAGE.contains(node.name()))
-                      .noneMatch(node -> node.isUp()));
+          .until(() ->
+              admin.cluster().describe().nodes().stream()
+                  .filter(node -> STORAGE.contains(node.name()))
+                  .noneMatch(node -> node.isUp()));
     }
   }
 

@@ -112,10 +112,8 @@ class ClockSkewTest {
   private static void awaitOtherLeaders(LocalCluster cluster, String previous) {
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                !cluster.awaitLeader(0).equals(previous)
-                    && !cluster.awaitLeader(1).equals(previous));
+        .until(() ->
+            !cluster.awaitLeader(0).equals(previous) && !cluster.awaitLeader(1).equals(previous));
   }
 
   private static long countClockProblems(Skerry admin) throws Exception {
@@ -161,12 +159,10 @@ class ClockSkewTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () ->
-                HealthQueries.problems(admin.cluster(), ProblemCode.CLOCK_SKEW).stream()
-                    .filter(problem -> problem.subject().equals(subject))
-                    .map(HealthProblem::description)
-                    .anyMatch(
-                        description -> description.matches(".*clock skew: " + amount + ".*")));
+        .until(() ->
+            HealthQueries.problems(admin.cluster(), ProblemCode.CLOCK_SKEW).stream()
+                .filter(problem -> problem.subject().equals(subject))
+                .map(HealthProblem::description)
+                .anyMatch(description -> description.matches(".*clock skew: " + amount + ".*")));
   }
 }

@@ -152,10 +152,9 @@ class ExplainTest {
 
   private static List<String> downSubjects(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(
-            it ->
-                it.code() == ProblemCode.METADATA_SERVER_DOWN
-                    || it.code() == ProblemCode.STORAGE_NODE_DOWN)
+        .filter(it ->
+            it.code() == ProblemCode.METADATA_SERVER_DOWN
+                || it.code() == ProblemCode.STORAGE_NODE_DOWN)
         .map(it -> it.subject().toString())
         .toList();
   }

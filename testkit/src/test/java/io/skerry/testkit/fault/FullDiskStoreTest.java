@@ -126,11 +126,10 @@ class FullDiskStoreTest {
     // Each free-space check may release the ballast, after which RocksDB recovers automatically.
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              checkFreeSpace();
-              return !store().isOutOfSpace();
-            });
+        .until(() -> {
+          checkFreeSpace();
+          return !store().isOutOfSpace();
+        });
     long before = disk.usableBytes();
     store().setFull(true);
     for (int i = 1; i < 7; i += 2) {

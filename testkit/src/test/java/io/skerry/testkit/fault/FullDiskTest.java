@@ -129,11 +129,10 @@ class FullDiskTest {
       await().atMost(TIMEOUT).until(() -> isUp(admin, exiting));
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                all.forEach(name -> disk(name).fillUpTo(LOW_BYTES)); // logs shrink and grow
-                return fullDisks(admin) == all.size();
-              });
+          .until(() -> {
+            all.forEach(name -> disk(name).fillUpTo(LOW_BYTES)); // logs shrink and grow
+            return fullDisks(admin) == all.size();
+          });
       assertOnlyDeletesAccepted(cluster);
       assertRevocationAccepted(admin);
 
@@ -245,11 +244,10 @@ class FullDiskTest {
 
   private static boolean hasProblem(HealthReport report, ProblemCode code, String server) {
     return report.problems().stream()
-        .anyMatch(
-            problem ->
-                problem.code() == code
-                    && problem.subject().id().equals(server)
-                    && !problem.operatorAction().isEmpty());
+        .anyMatch(problem ->
+            problem.code() == code
+                && problem.subject().id().equals(server)
+                && !problem.operatorAction().isEmpty());
   }
 
   @Test

@@ -34,10 +34,9 @@ class LowBandwidthTest {
         FaultProxy proxy = installProxy(cluster, cluster.addStorageNode().name())) {
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  admin.cluster().describe().nodes().stream()
-                      .anyMatch(node -> node.address().equals(proxy.address())));
+          .until(() ->
+              admin.cluster().describe().nodes().stream()
+                  .anyMatch(node -> node.address().equals(proxy.address())));
       admin
           .cluster()
           .createNamespace(TestNamespaces.plain("thin").withOwner("alice").withReplicas(1, 1));

@@ -182,15 +182,13 @@ record DataFaultInjector(LocalCluster cluster, PartitionableNetwork network, Pow
   }
 
   private Runnable fillDisk(String node) {
-    awaitCondition(
-        admin -> {
-          disk.fill(); // repeated because garbage collection frees space
-          return admin.health().problems().stream()
-              .anyMatch(
-                  problem ->
-                      problem.code() == ProblemCode.STORAGE_NODE_FULL
-                          && problem.subject().id().equals(node));
-        });
+    awaitCondition(admin -> {
+      disk.fill(); // repeated because garbage collection frees space
+      return admin.health().problems().stream()
+          .anyMatch(problem ->
+              problem.code() == ProblemCode.STORAGE_NODE_FULL
+                  && problem.subject().id().equals(node));
+    });
     return disk::free;
   }
 
@@ -206,10 +204,9 @@ record DataFaultInjector(LocalCluster cluster, PartitionableNetwork network, Pow
   }
 
   private void awaitDown(String server) {
-    awaitCondition(
-        admin ->
-            admin.describe().nodes().stream()
-                .anyMatch(it -> it.name().equals(server) && it.state() == NodeState.DOWN));
+    awaitCondition(admin ->
+        admin.describe().nodes().stream()
+            .anyMatch(it -> it.name().equals(server) && it.state() == NodeState.DOWN));
   }
 
   private void awaitCondition(ClusterCondition condition) {

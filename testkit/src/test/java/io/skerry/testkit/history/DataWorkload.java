@@ -124,13 +124,12 @@ final class DataWorkload implements AutoCloseable {
     succeeded = counts;
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              rethrowClientFailures();
-              assertTrue(
-                  KINDS.stream().allMatch(kind -> counts.getOrDefault(kind, 0) >= count),
-                  () -> "too few successes: " + counts + "; " + firstFailures());
-            });
+        .untilAsserted(() -> {
+          rethrowClientFailures();
+          assertTrue(
+              KINDS.stream().allMatch(kind -> counts.getOrDefault(kind, 0) >= count),
+              () -> "too few successes: " + counts + "; " + firstFailures());
+        });
   }
 
   /// Reads all files starting at index `from` with a new client, retrying each until it succeeds.
@@ -199,14 +198,13 @@ final class DataWorkload implements AutoCloseable {
             .flatMap(content -> content.numbers().stream())
             .collect(Collectors.toSet());
     return history.events().stream()
-        .filter(
-            event ->
-                switch (event.operation()) {
-                  case Access.Replace(long number) -> seen.contains(number);
-                  case Access.Append(long number) -> seen.contains(number);
-                  case Access.Overwrite it -> seen.contains(it.number());
-                  case Access.Read() -> true;
-                })
+        .filter(event ->
+            switch (event.operation()) {
+              case Access.Replace(long number) -> seen.contains(number);
+              case Access.Append(long number) -> seen.contains(number);
+              case Access.Overwrite it -> seen.contains(it.number());
+              case Access.Read() -> true;
+            })
         .toList();
   }
 

@@ -93,12 +93,11 @@ class MirrorServiceTest extends TwoNamespaces {
     write(b + "reversed", "two");
     eventually(() -> files.exists(a + "reversed") && report(first).equals(MirrorReport.IN_SYNC));
     // An idle link stops taking snapshots.
-    eventually(
-        () -> {
-          Optional<MirrorRecoveryPoint> idle = row(first).recoveryPoint();
-          assertEquals(0, at(first).verify().divergent());
-          return idle.equals(row(first).recoveryPoint());
-        });
+    eventually(() -> {
+      Optional<MirrorRecoveryPoint> idle = row(first).recoveryPoint();
+      assertEquals(0, at(first).verify().divergent());
+      return idle.equals(row(first).recoveryPoint());
+    });
   }
 
   private List<String> writeUntilReadOnly() {
@@ -207,10 +206,9 @@ class MirrorServiceTest extends TwoNamespaces {
     start();
 
     eventually(() -> report(first).divergentPaths().equals(List.of("file: differs in content")));
-    eventually(
-        () ->
-            show(b + ".snapshots/" + row(second).recoveryPoint().orElseThrow().snapshot() + "/file")
-                .endsWith("one"));
+    eventually(() ->
+        show(b + ".snapshots/" + row(second).recoveryPoint().orElseThrow().snapshot() + "/file")
+            .endsWith("one"));
     assertEquals(0, at(second).verify().divergent());
     eventually(() -> report(first).divergent() == 0);
   }

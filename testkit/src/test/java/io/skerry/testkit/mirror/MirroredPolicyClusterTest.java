@@ -466,10 +466,9 @@ class MirroredPolicyClusterTest {
     admin(paris).updateNamespace("books", NamespaceSettings.of(SNAPSHOTS_DAILY, 5));
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                snapshots(paris, "books").size() >= 3
-                    && snapshots(paris, "books").equals(snapshots(lyon, "books")));
+        .until(() ->
+            snapshots(paris, "books").size() >= 3
+                && snapshots(paris, "books").equals(snapshots(lyon, "books")));
 
     var _ = TwoSites.at(paris, link).switchover();
     files(lyon).snapshots().delete("books", "closing");
@@ -503,10 +502,9 @@ class MirroredPolicyClusterTest {
     admin(paris).grantRole("both", "user:alice", READER);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                files(paris).shares().list("/both/d").isEmpty()
-                    && admin(lyon).namespace("both").roles().containsKey("user:alice"));
+        .until(() ->
+            files(paris).shares().list("/both/d").isEmpty()
+                && admin(lyon).namespace("both").roles().containsKey("user:alice"));
     sites.stopService(link);
     assertEquals(List.of(), files(lyon).shares().list("/both/d"));
   }

@@ -250,11 +250,10 @@ class TwoWayReplicatorTest extends TwoNamespaces {
     converge();
     put(b + "raced/f", "secret", "alice", 0644);
     observer =
-        once(
-            () -> {
-              files.removeDirectory(a + "raced");
-              mkdir(a + "raced", "bob", 0700);
-            });
+        once(() -> {
+          files.removeDirectory(a + "raced");
+          mkdir(a + "raced", "bob", 0700);
+        });
     converge();
     for (String name : List.of("away", copyOf("new"), copyOf("raced"))) {
       assertEquals("alice 700", show(a + name));
@@ -284,11 +283,10 @@ class TwoWayReplicatorTest extends TwoNamespaces {
           new SyncListener() {
             @Override
             public void progress(long entries, long totalEntries, long bytes, long totalBytes) {
-              Assertions.assertDoesNotThrow(
-                  () -> {
-                    writer.write(new byte[] {1});
-                    writer.sync();
-                  });
+              Assertions.assertDoesNotThrow(() -> {
+                writer.write(new byte[] {1});
+                writer.sync();
+              });
             }
           };
       assertEquals(1, changes(link));

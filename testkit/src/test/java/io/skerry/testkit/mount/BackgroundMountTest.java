@@ -54,10 +54,8 @@ class BackgroundMountTest extends MountFixture {
     cli().succeed("unmount", directory + "/mnt");
     await("the daemon to log its exit")
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                Files.readString(directory.resolve("mnt/skerry/mount.log"))
-                    .contains("unmounted: "));
+        .until(() ->
+            Files.readString(directory.resolve("mnt/skerry/mount.log")).contains("unmounted: "));
   }
 
   @Test

@@ -139,24 +139,22 @@ class MountHighLatencyTest {
 
   /// Retries until files are prefetched and then read without a second fetch.
   private void awaitPrefetchHits(Path dir) {
-    eventually(
-        () -> {
-          long before = proxy.replyBytes();
-          boolean prefetched = prefetches(dir);
-          read(dir, FILES / 2, FILES, _ -> FILE_BYTES);
-          return prefetched && proxy.replyBytes() - before < 1.4 * FILES * FILE_BYTES;
-        });
+    eventually(() -> {
+      long before = proxy.replyBytes();
+      boolean prefetched = prefetches(dir);
+      read(dir, FILES / 2, FILES, _ -> FILE_BYTES);
+      return prefetched && proxy.replyBytes() - before < 1.4 * FILES * FILE_BYTES;
+    });
   }
 
   @Test
   void prefetchedFilesAreUsedUnlessModified() throws IOException {
     Path dir = populate("changing", _ -> FILE_BYTES);
     awaitPrefetchHits(dir);
-    eventually(
-        () -> {
-          read(dir, FILES / 2, FILES, _ -> FILE_BYTES); // drain earlier prefetches
-          return prefetches(dir);
-        });
+    eventually(() -> {
+      read(dir, FILES / 2, FILES, _ -> FILE_BYTES); // drain earlier prefetches
+      return prefetches(dir);
+    });
 
     Contents.overwrite(alice.files(), "/far/changing/10", Contents.of(99, FILE_BYTES));
     alice.files().setMode("/far/changing/11", 0600);
@@ -239,22 +237,21 @@ class MountHighLatencyTest {
     var _ = populate("unlisted", _ -> 0);
     alice.files().setMode("/far/unlisted", 0711);
     var _ = populate("names", _ -> 0);
-    eventually(
-        () -> {
-          ClientConfig config =
-              cluster
-                  .config("bob", "")
-                  .withServers(List.of(proxy.address()))
-                  .withLeaderHints(LeaderHints.inMemory());
-          try (Skerry bob = Skerry.connect(config.withMetadataCacheBytes(8 << 20))) {
-            CachedFiles cached = CachedFiles.of(bob.files());
-            eventually(() -> bob.files().exists("/far") && cached.isHighLatency("/far"));
-            for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
-              assertEquals(0, bob.files().stat("/far/" + path).size());
-            }
-            assertFalse(cached.cachedStatus("/far/unlisted/19").isPresent());
-            return cached.cachedStatus("/far/names/19").isPresent();
-          }
-        });
+    eventually(() -> {
+      ClientConfig config =
+          cluster
+              .config("bob", "")
+              .withServers(List.of(proxy.address()))
+              .withLeaderHints(LeaderHints.inMemory());
+      try (Skerry bob = Skerry.connect(config.withMetadataCacheBytes(8 << 20))) {
+        CachedFiles cached = CachedFiles.of(bob.files());
+        eventually(() -> bob.files().exists("/far") && cached.isHighLatency("/far"));
+        for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
+          assertEquals(0, bob.files().stat("/far/" + path).size());
+        }
+        assertFalse(cached.cachedStatus("/far/unlisted/19").isPresent());
+        return cached.cachedStatus("/far/names/19").isPresent();
+      }
+    });
   }
 }

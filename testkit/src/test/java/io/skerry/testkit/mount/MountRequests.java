@@ -36,14 +36,13 @@ final class MountRequests {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              channel.size();
-              long before = count(dir, "GETATTR");
-              for (int i = 0; i < PROBES; i++) {
-                channel.size();
-              }
-              return count(dir, "GETATTR") == before;
-            });
+        .until(() -> {
+          channel.size();
+          long before = count(dir, "GETATTR");
+          for (int i = 0; i < PROBES; i++) {
+            channel.size();
+          }
+          return count(dir, "GETATTR") == before;
+        });
   }
 }

@@ -180,11 +180,10 @@ class MountUnderFaultsTest {
       await()
           .atMost(TIMEOUT)
           .ignoreException(IOException.class)
-          .until(
-              () -> {
-                readUpTo(file, content, content.length);
-                return true;
-              });
+          .until(() -> {
+            readUpTo(file, content, content.length);
+            return true;
+          });
     }
     servers.awaitStorageNodesUp(NODES.size());
   }

@@ -223,10 +223,9 @@ class MultiUserMountTest {
     allowImpersonation();
     await() // the revocation propagates asynchronously
         .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
-        .untilAsserted(
-            () ->
-                assertFails(
-                    "Operation not permitted", run(directory, OTHER_UID, "", "cat of-bob/own")));
+        .untilAsserted(() ->
+            assertFails(
+                "Operation not permitted", run(directory, OTHER_UID, "", "cat of-bob/own")));
   }
 
   @Test

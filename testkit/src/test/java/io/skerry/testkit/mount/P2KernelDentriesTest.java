@@ -94,11 +94,10 @@ class P2KernelDentriesTest extends MountFixture {
         .pollInterval(Duration.ofMillis(1))
         .until(() -> countLookups(dir, file) < 2 * PROBES);
     FutureTask<Boolean> foundAfterwards =
-        new FutureTask<>(
-            () -> {
-              change.apply();
-              return Files.isRegularFile(file);
-            });
+        new FutureTask<>(() -> {
+          change.apply();
+          return Files.isRegularFile(file);
+        });
     Thread.ofPlatform().daemon().start(foundAfterwards);
     while (!foundAfterwards.isDone()) {
       var _ = Files.isRegularFile(file);

@@ -73,18 +73,17 @@ class P2KernelListingsTest extends MountFixture {
       open.write(ByteBuffer.allocate(3));
       long before = MountRequests.count(dir, "FORGET");
       awaitWithLongTimeout()
-          .until(
-              () -> {
-                List<String> actual = new ArrayList<>();
-                try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
-                  for (Path entry : entries) {
-                    actual.add(entry.getFileName() + " " + Files.size(entry));
-                  }
-                }
-                assertEquals(expected, actual);
-                // FORGET acknowledges leased entries.
-                return MountRequests.count(dir, "FORGET") > before;
-              });
+          .until(() -> {
+            List<String> actual = new ArrayList<>();
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
+              for (Path entry : entries) {
+                actual.add(entry.getFileName() + " " + Files.size(entry));
+              }
+            }
+            assertEquals(expected, actual);
+            // FORGET acknowledges leased entries.
+            return MountRequests.count(dir, "FORGET") > before;
+          });
     }
   }
 
@@ -105,19 +104,18 @@ class P2KernelListingsTest extends MountFixture {
   void recalledEntriesAreRefetchedInBulk() throws Exception {
     try (FileChannel open = FileChannel.open(dir.resolve("d"), READ)) {
       awaitWithLongTimeout()
-          .until(
-              () -> {
-                try (DirectoryStream<Path> stream = Files.newDirectoryStream(dir.resolve("d"))) {
-                  Iterator<Path> entries = stream.iterator();
-                  assertTrue(entries.hasNext());
-                  files().setMode(remote + "/d", 0700);
-                  files().setMode(remote + "/d", 0755);
-                  MountRequests.awaitCached(open, dir);
-                  long before = MountRequests.count(dir, "FORGET");
-                  entries.forEachRemaining(entry -> assertTrue(Files.isRegularFile(entry)));
-                  return MountRequests.count(dir, "FORGET") > before;
-                }
-              });
+          .until(() -> {
+            try (DirectoryStream<Path> stream = Files.newDirectoryStream(dir.resolve("d"))) {
+              Iterator<Path> entries = stream.iterator();
+              assertTrue(entries.hasNext());
+              files().setMode(remote + "/d", 0700);
+              files().setMode(remote + "/d", 0755);
+              MountRequests.awaitCached(open, dir);
+              long before = MountRequests.count(dir, "FORGET");
+              entries.forEachRemaining(entry -> assertTrue(Files.isRegularFile(entry)));
+              return MountRequests.count(dir, "FORGET") > before;
+            }
+          });
     }
   }
 

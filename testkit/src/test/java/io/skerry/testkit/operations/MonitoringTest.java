@@ -84,10 +84,8 @@ class MonitoringTest {
           sum(STORAGE, "skerry_storage_disk_" + operation + "_duration_seconds_sum") > 0,
           operation);
     }
-    eventually(
-        () ->
-            assertTrue(
-                sum(STORAGE, "skerry_rpc_requests_total", "method=Read", "kind=stream") > 0));
+    eventually(() ->
+        assertTrue(sum(STORAGE, "skerry_rpc_requests_total", "method=Read", "kind=stream") > 0));
     assertTrue(sum(METADATA, "skerry_raft_commit_duration_seconds_sum") > 0);
     assertTrue(sum(METADATA, "skerry_raft_log_sync_duration_seconds_sum") > 0);
 
@@ -143,14 +141,13 @@ class MonitoringTest {
     try (Skerry admin = cluster.connect("admin")) {
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                int status = STATES.indexOf(admin.cluster().health().status());
-                String metrics = StatusPages.text(cluster, cluster.awaitLeader(0));
-                assertTrue(
-                    metrics.contains("\nskerry_health_status " + status + ".0"),
-                    "expected status " + status);
-              });
+          .untilAsserted(() -> {
+            int status = STATES.indexOf(admin.cluster().health().status());
+            String metrics = StatusPages.text(cluster, cluster.awaitLeader(0));
+            assertTrue(
+                metrics.contains("\nskerry_health_status " + status + ".0"),
+                "expected status " + status);
+          });
     }
   }
 }

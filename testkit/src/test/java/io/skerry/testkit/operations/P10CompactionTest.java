@@ -93,11 +93,10 @@ class P10CompactionTest {
         assertArrayEquals(content(), Contents.read(alice.files(), FILE));
         await()
             .atMost(TIMEOUT)
-            .until(
-                () -> {
-                  double chunks = StatusPages.metric(cluster, "s1", CHUNKS);
-                  return chunks > 0 && chunks <= MAX_EXTENTS; // 0 means no response
-                });
+            .until(() -> {
+              double chunks = StatusPages.metric(cluster, "s1", CHUNKS);
+              return chunks > 0 && chunks <= MAX_EXTENTS; // 0 means no response
+            });
 
         // The reader's cached extents point to deleted chunks, and its version is now overwritten.
         // It must still be able to read.
@@ -127,9 +126,8 @@ class P10CompactionTest {
   private void write(FileSystem files, int pages) {
     CompletableFuture.allOf(
             IntStream.range(0, WRITERS)
-                .mapToObj(
-                    writer ->
-                        CompletableFuture.runAsync(() -> write(files, writer, pages), threads))
+                .mapToObj(writer ->
+                    CompletableFuture.runAsync(() -> write(files, writer, pages), threads))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -149,10 +149,8 @@ class P10DeletionTest {
         assertFails(ErrorCode.STALE, () -> feed.next(Duration.ZERO));
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertFails(
-                        ErrorCode.VERSION_CONFLICT, () -> reader.read(0, new byte[1], 0, 1)));
+            .untilAsserted(() ->
+                assertFails(ErrorCode.VERSION_CONFLICT, () -> reader.read(0, new byte[1], 0, 1)));
       }
       assertThrows(SkerryException.class, writer::close);
       assertFails(ErrorCode.STALE, () -> files.truncate(byInode, 0));

@@ -64,11 +64,10 @@ final class RateLimitTest {
       for (int i = 0; i < threads; i++) {
         int thread = i;
         results.add(
-            pool.submit(
-                () -> {
-                  work.run(thread % 2 == 0 ? one : two, thread);
-                  return thread;
-                }));
+            pool.submit(() -> {
+              work.run(thread % 2 == 0 ? one : two, thread);
+              return thread;
+            }));
       }
       for (Future<?> result : results) {
         result.get();

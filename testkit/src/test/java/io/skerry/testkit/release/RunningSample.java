@@ -145,11 +145,10 @@ final class RunningSample implements AutoCloseable {
   void awaitStorageNodes(Skerry admin) {
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                admin.cluster().describe().nodes().stream()
-                    .filter(it -> it.role() == Role.STORAGE)
-                    .allMatch(it -> it.isUp() && addresses.containsValue(it.address())));
+        .until(() ->
+            admin.cluster().describe().nodes().stream()
+                .filter(it -> it.role() == Role.STORAGE)
+                .allMatch(it -> it.isUp() && addresses.containsValue(it.address())));
   }
 
   @Override

@@ -240,10 +240,9 @@ class P6ErasureCodingTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(
-            () ->
-                admin.cluster().describe().nodes().stream()
-                    .anyMatch(candidate -> candidate.name().equals(node) && !candidate.isUp()));
+        .until(() ->
+            admin.cluster().describe().nodes().stream()
+                .anyMatch(candidate -> candidate.name().equals(node) && !candidate.isUp()));
   }
 
   private static void awaitHealthy(Skerry admin) {

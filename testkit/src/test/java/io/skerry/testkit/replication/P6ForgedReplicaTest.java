@@ -83,11 +83,10 @@ class P6ForgedReplicaTest {
     }
     cluster.awaitStorageNodesUp(3);
 
-    eventually(
-        () -> {
-          assertThrows(IOException.class, () -> read("/demo/read"));
-          return hasProblem(ProblemCode.NO_GOOD_REPLICA);
-        });
+    eventually(() -> {
+      assertThrows(IOException.class, () -> read("/demo/read"));
+      return hasProblem(ProblemCode.NO_GOOD_REPLICA);
+    });
     String findings = cli.run(List.of("fsck", "--data")).out();
     assertTrue(findings.contains("/demo/read") && findings.contains("no good replica"), findings);
 

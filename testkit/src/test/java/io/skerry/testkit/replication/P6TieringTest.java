@@ -99,10 +99,9 @@ class P6TieringTest {
       Contents.write(admin.files(), file.getKey(), file.getValue());
     }
     eventually()
-        .until(
-            () ->
-                admin.cluster().namespaces().stream()
-                    .anyMatch(it -> it.erasureCodedBytes() == 12 << 20));
+        .until(() ->
+            admin.cluster().namespaces().stream()
+                .anyMatch(it -> it.erasureCodedBytes() == 12 << 20));
   }
 
   /// A node is down during the upload. Then one pack is deleted, and the other corrupted.

@@ -69,9 +69,8 @@ class P6TranscodeTest {
       cluster.addWorker("w1");
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  namespaceStatus(clusterAdmin).erasureCodedBytes() == LARGE.length + TEXT.length);
+          .until(() ->
+              namespaceStatus(clusterAdmin).erasureCodedBytes() == LARGE.length + TEXT.length);
       awaitChunks(cluster, 2 * 4);
       assertThrows(SkerryException.class, () -> clusterAdmin.drainNode("s4"));
 
@@ -135,10 +134,8 @@ class P6TranscodeTest {
         .until(() -> namespaceStatus(clusterAdmin).transcodeBytes() == 0);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                namespaceStatus(clusterAdmin).erasureCodedBytes()
-                    == LARGE.length + 2L * TEXT.length);
+        .until(() ->
+            namespaceStatus(clusterAdmin).erasureCodedBytes() == LARGE.length + 2L * TEXT.length);
     // Three chunks for the large file, and one each for the text file and its clone.
     awaitChunks(cluster, 5 * 3);
   }
@@ -155,13 +152,12 @@ class P6TranscodeTest {
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              int sum = 0;
-              for (String node : List.of("s1", "s2", "s3", "s4")) {
-                sum += (int) StatusPages.metric(cluster, node, "skerry_storage_chunks ");
-              }
-              assertEquals(expected, sum);
-            });
+        .untilAsserted(() -> {
+          int sum = 0;
+          for (String node : List.of("s1", "s2", "s3", "s4")) {
+            sum += (int) StatusPages.metric(cluster, node, "skerry_storage_chunks ");
+          }
+          assertEquals(expected, sum);
+        });
   }
 }

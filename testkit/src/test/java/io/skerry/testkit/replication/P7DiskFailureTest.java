@@ -108,11 +108,9 @@ class P7DiskFailureTest {
     long bytes = IntStream.range(0, files).mapToLong(i -> content(i).length).sum();
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    bytes,
-                    (long) StatusPages.metric(cluster, "s1", "skerry_storage_logical_bytes")));
+        .untilAsserted(() ->
+            assertEquals(
+                bytes, (long) StatusPages.metric(cluster, "s1", "skerry_storage_logical_bytes")));
   }
 
   private static void write(Skerry client, int from, int to) throws IOException {

@@ -172,11 +172,10 @@ class P9ConvergenceTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(POLL)
-          .until(
-              () -> {
-                assertThrows(IOException.class, () -> Contents.read(alice.files(), "/demo/rotten"));
-                return HealthQueries.hasProblem(admin.cluster(), ProblemCode.NO_GOOD_REPLICA);
-              });
+          .until(() -> {
+            assertThrows(IOException.class, () -> Contents.read(alice.files(), "/demo/rotten"));
+            return HealthQueries.hasProblem(admin.cluster(), ProblemCode.NO_GOOD_REPLICA);
+          });
       cluster.stop("s3");
       assertEquals(0, corrupt("s3", 1), "flipping the bit again must restore the replica");
       cluster.restart("s3");
@@ -208,11 +207,10 @@ class P9ConvergenceTest {
     await()
         .atMost(TIMEOUT.multipliedBy(3))
         .pollInterval(POLL)
-        .until(
-            () ->
-                StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total")
-                        >= replicas
-                    && StatusPages.metric(cluster, node, "skerry_storage_corrupt_replicas") == 0);
+        .until(() ->
+            StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total")
+                    >= replicas
+                && StatusPages.metric(cluster, node, "skerry_storage_corrupt_replicas") == 0);
     assertEquals(
         replicas, StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total"));
     assertTrue(StatusPages.metric(cluster, node, "skerry_storage_chunks_fetched") > 0);

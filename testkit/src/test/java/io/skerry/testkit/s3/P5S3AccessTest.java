@@ -44,10 +44,9 @@ final class P5S3AccessTest extends GatewayFixture {
     try (S3Presigner presigner = target.presigner(key)) {
       return URI.create(
           presigner
-              .presignPutObject(
-                  it ->
-                      it.signatureDuration(Duration.ofMinutes(5))
-                          .putObjectRequest(put -> put.bucket(bucket).key(name)))
+              .presignPutObject(it ->
+                  it.signatureDuration(Duration.ofMinutes(5))
+                      .putObjectRequest(put -> put.bucket(bucket).key(name)))
               .url()
               .toString());
     }
@@ -129,10 +128,9 @@ final class P5S3AccessTest extends GatewayFixture {
         Socket socket = new Socket(gateway.endpoint().getHost(), port)) {
       var url =
           presigner
-              .presignGetObject(
-                  it ->
-                      it.signatureDuration(Duration.ofMinutes(5))
-                          .getObjectRequest(get -> get.bucket(bucket).key("k")))
+              .presignGetObject(it ->
+                  it.signatureDuration(Duration.ofMinutes(5))
+                      .getObjectRequest(get -> get.bucket(bucket).key("k")))
               .url();
       String head =
           "GET /k?%s HTTP/1.0\r\nHost: %s.localhost:%d\r\n\r\n"
@@ -211,12 +209,11 @@ final class P5S3AccessTest extends GatewayFixture {
     assertError(
         "AccessDenied",
         () ->
-            bob.copyObject(
-                it ->
-                    it.sourceBucket(bucket)
-                        .sourceKey("secret")
-                        .destinationBucket(own)
-                        .destinationKey("k")));
+            bob.copyObject(it ->
+                it.sourceBucket(bucket)
+                    .sourceKey("secret")
+                    .destinationBucket(own)
+                    .destinationKey("k")));
     assertError("AccessDenied", () -> bob.deleteBucket(it -> it.bucket(bucket)));
 
     S3Client scoped =
@@ -244,10 +241,8 @@ final class P5S3AccessTest extends GatewayFixture {
     alice.cluster().credentials().revoke(CredentialKind.S3_KEY, other.accessKeyId());
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertError(
-                    "InvalidAccessKeyId", () -> client.listBuckets(it -> it.prefix("none"))));
+        .untilAsserted(() ->
+            assertError("InvalidAccessKeyId", () -> client.listBuckets(it -> it.prefix("none"))));
     assertEquals(List.of(), keys());
   }
 

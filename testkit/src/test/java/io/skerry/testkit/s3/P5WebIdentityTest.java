@@ -121,10 +121,9 @@ final class P5WebIdentityTest extends GatewayFixture {
       String other = TestGateway.newBucket(s3);
       assertError("AccessDenied", () -> job.listObjectsV2(it -> it.bucket(other)));
       var url =
-          presigner.presignGetObject(
-              it ->
-                  it.signatureDuration(Duration.ofMinutes(5))
-                      .getObjectRequest(get -> get.bucket(bucket).key("k")));
+          presigner.presignGetObject(it ->
+              it.signatureDuration(Duration.ofMinutes(5))
+                  .getObjectRequest(get -> get.bucket(bucket).key("k")));
       HttpRequest.Builder download = HttpRequest.newBuilder(url.url().toURI());
       assertEquals("result", send(download).body());
 

@@ -127,26 +127,21 @@ final class S3MultipartTest extends GatewayFixture {
   void copiedPartsGetChecksumsAndMustBeLargeEnough() {
     s3.putObject(it -> it.bucket(bucket).key("source"), RequestBody.fromBytes(content));
     String id =
-        s3.createMultipartUpload(
-                it ->
-                    it.bucket(bucket)
-                        .key("k")
-                        .checksumAlgorithm("CRC32C")
-                        .checksumType("FULL_OBJECT"))
+        s3.createMultipartUpload(it ->
+                it.bucket(bucket).key("k").checksumAlgorithm("CRC32C").checksumType("FULL_OBJECT"))
             .uploadId();
     List<CompletedPart> parts = new ArrayList<>();
     for (String range : Arrays.asList("bytes=0-0", null, "bytes=7-9")) {
       int number = parts.size() + 1;
       var result =
-          secure.uploadPartCopy(
-              it ->
-                  it.sourceBucket(bucket)
-                      .sourceKey("source")
-                      .copySourceRange(range)
-                      .destinationBucket(bucket)
-                      .destinationKey("k")
-                      .uploadId(id)
-                      .partNumber(number));
+          secure.uploadPartCopy(it ->
+              it.sourceBucket(bucket)
+                  .sourceKey("source")
+                  .copySourceRange(range)
+                  .destinationBucket(bucket)
+                  .destinationKey("k")
+                  .uploadId(id)
+                  .partNumber(number));
       parts.add(
           CompletedPart.builder().partNumber(number).eTag(result.copyPartResult().eTag()).build());
     }

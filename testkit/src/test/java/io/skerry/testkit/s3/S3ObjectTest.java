@@ -97,13 +97,12 @@ final class S3ObjectTest extends GatewayFixture {
                 RequestBody.fromString("0123456789"))
             .eTag();
     var range =
-        secure.getObjectAsBytes(
-            it ->
-                it.bucket(bucket)
-                    .key("k")
-                    .range("bytes=2-4")
-                    .ifMatch(etag)
-                    .responseCacheControl("no-cache"));
+        secure.getObjectAsBytes(it ->
+            it.bucket(bucket)
+                .key("k")
+                .range("bytes=2-4")
+                .ifMatch(etag)
+                .responseCacheControl("no-cache"));
     assertEquals("234", range.asUtf8String());
     GetObjectResponse response = range.response();
     assertEquals(
@@ -142,17 +141,16 @@ final class S3ObjectTest extends GatewayFixture {
       for (int i = 0; i < 8; i++) {
         S3Client client = i % 2 == 0 ? s3 : secure;
         RequestBody body = RequestBody.fromString(round + i);
-        writers.add(
-            () ->
-                client
-                    .putObject(
-                        it ->
-                            it.bucket(bucket)
-                                .key("k")
-                                .ifMatch(etag)
-                                .ifNoneMatch(etag == null ? "*" : null),
-                        body)
-                    .eTag());
+        writers.add(() ->
+            client
+                .putObject(
+                    it ->
+                        it.bucket(bucket)
+                            .key("k")
+                            .ifMatch(etag)
+                            .ifNoneMatch(etag == null ? "*" : null),
+                    body)
+                .eTag());
       }
       List<String> outcomes = race(writers);
       assertEquals(
@@ -167,14 +165,12 @@ final class S3ObjectTest extends GatewayFixture {
         List.of(Contents.of(1, 10), Contents.of(2, 70_000), Contents.of(3, 900_000));
     put("k", "first");
     var writer =
-        CompletableFuture.runAsync(
-            () ->
-                IntStream.range(0, 45)
-                    .forEach(
-                        i ->
-                            s3.putObject(
-                                it -> it.bucket(bucket).key("k"),
-                                RequestBody.fromBytes(contents.get(i % 3)))));
+        CompletableFuture.runAsync(() ->
+            IntStream.range(0, 45)
+                .forEach(i ->
+                    s3.putObject(
+                        it -> it.bucket(bucket).key("k"),
+                        RequestBody.fromBytes(contents.get(i % 3)))));
     Set<String> seen = new HashSet<>();
     while (!writer.isDone()) {
       // The SDK verifies the length and the checksum.
@@ -248,12 +244,8 @@ final class S3ObjectTest extends GatewayFixture {
     assertEquals(names, keys());
     var objects =
         names.stream()
-            .map(
-                name ->
-                    ObjectIdentifier.builder()
-                        .key(name)
-                        .eTag(name.equals("a/b") ? "x" : null)
-                        .build())
+            .map(name ->
+                ObjectIdentifier.builder().key(name).eTag(name.equals("a/b") ? "x" : null).build())
             .toList();
     var result =
         s3.deleteObjects(it -> it.bucket(bucket).delete(delete -> delete.objects(objects)));
@@ -283,12 +275,8 @@ final class S3ObjectTest extends GatewayFixture {
     String etag = put("dir/file", "object").eTag();
     Contents.overwrite(files, path("dir/file"), "file".getBytes(UTF_8));
     var read =
-        secure.getObjectAsBytes(
-            it ->
-                it.bucket(bucket)
-                    .key("dir/file")
-                    .ifNoneMatch(etag)
-                    .checksumMode(ChecksumMode.ENABLED));
+        secure.getObjectAsBytes(it ->
+            it.bucket(bucket).key("dir/file").ifNoneMatch(etag).checksumMode(ChecksumMode.ENABLED));
     assertEquals("file", read.asUtf8String());
     s3.deleteObject(it -> it.bucket(bucket).key("dir/file"));
     Contents.write(files, path("dir/next"), new byte[1]);
@@ -330,13 +318,12 @@ final class S3ObjectTest extends GatewayFixture {
         List.of(second, first), pages.versions().stream().map(ObjectVersion::versionId).toList());
     assertEquals(
         List.of(marker), pages.deleteMarkers().stream().map(DeleteMarkerEntry::versionId).toList());
-    s3.copyObject(
-        it ->
-            it.sourceBucket(bucket)
-                .sourceKey("k")
-                .sourceVersionId(first)
-                .destinationBucket(bucket)
-                .destinationKey("copy"));
+    s3.copyObject(it ->
+        it.sourceBucket(bucket)
+            .sourceKey("k")
+            .sourceVersionId(first)
+            .destinationBucket(bucket)
+            .destinationKey("copy"));
     assertEquals("first", text("copy"));
     assertTrue(s3.deleteObject(it -> it.bucket(bucket).key("k").versionId(marker)).deleteMarker());
     assertEquals("second", text("k"));

@@ -89,12 +89,11 @@ class S3ViewsTest {
   }
 
   private void copy(S3Client client, String sourceBucket, String source, String target) {
-    client.copyObject(
-        it ->
-            it.sourceBucket(sourceBucket)
-                .sourceKey(source)
-                .destinationBucket(bucket)
-                .destinationKey(target));
+    client.copyObject(it ->
+        it.sourceBucket(sourceBucket)
+            .sourceKey(source)
+            .destinationBucket(bucket)
+            .destinationKey(target));
   }
 
   private List<String> keys(S3Client client, String prefix) {
@@ -163,9 +162,8 @@ class S3ViewsTest {
 
   @Test
   void aMemberOfABucketCannotDeletePermanently(LocalCluster cluster) throws IOException {
-    s3.putBucketVersioning(
-        it ->
-            it.bucket(bucket).versioningConfiguration(versioning -> versioning.status("Enabled")));
+    s3.putBucketVersioning(it ->
+        it.bucket(bucket).versioningConfiguration(versioning -> versioning.status("Enabled")));
     files.shares().add(root, "user:bob", NamespaceRole.WRITER, _ -> {});
     String first = put(s3, "d/k", "one").versionId();
     String second = put(s3, "d/k", "two").versionId();
@@ -309,10 +307,8 @@ class S3ViewsTest {
   }
 
   private void enableVersioning(S3Client client) {
-    client.putBucketVersioning(
-        it ->
-            it.bucket(bucket)
-                .versioningConfiguration(to -> to.status(BucketVersioningStatus.ENABLED)));
+    client.putBucketVersioning(it ->
+        it.bucket(bucket).versioningConfiguration(to -> to.status(BucketVersioningStatus.ENABLED)));
   }
 
   @Test
@@ -377,12 +373,8 @@ class S3ViewsTest {
         assertClientError(
             () -> limited.abortMultipartUpload(it -> it.bucket(bucket).key(key).uploadId(outside)));
       }
-      limited.completeMultipartUpload(
-          it ->
-              it.bucket(bucket)
-                  .key("in/d/file")
-                  .uploadId(own)
-                  .multipartUpload(to -> to.parts(part)));
+      limited.completeMultipartUpload(it ->
+          it.bucket(bucket).key("in/d/file").uploadId(own).multipartUpload(to -> to.parts(part)));
     }
     assertEquals(3 << 20, files.stat(root + "/in/d/file").size());
   }

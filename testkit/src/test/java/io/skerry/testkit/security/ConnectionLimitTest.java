@@ -86,12 +86,10 @@ final class ConnectionLimitTest {
   private static void awaitConnections(LocalCluster cluster, int count) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    count,
-                    (int)
-                        StatusPages.metric(
-                            cluster, "m1", "skerry_limit_used{limit=\"connections\"}")));
+        .untilAsserted(() ->
+            assertEquals(
+                count,
+                (int)
+                    StatusPages.metric(cluster, "m1", "skerry_limit_used{limit=\"connections\"}")));
   }
 }

@@ -124,10 +124,8 @@ class P4KeyRotationTest {
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
-        .until(
-            () ->
-                demoKeyStatus(admin)
-                    .equals(new KeyStatus("demo", 2, 0, 100, false, Optional.empty())));
+        .until(() ->
+            demoKeyStatus(admin).equals(new KeyStatus("demo", 2, 0, 100, false, Optional.empty())));
     cluster.restart(leader);
   }
 
@@ -188,11 +186,10 @@ class P4KeyRotationTest {
     long hits = alice.metadataCache().hits();
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              alice.files().open(path(0)).close();
-              return alice.metadataCache().hits() > hits;
-            });
+        .until(() -> {
+          alice.files().open(path(0)).close();
+          return alice.metadataCache().hits() > hits;
+        });
     CliRun.Result erased = cli.run(List.of("key", "erase", "/demo", "--confirm", "demo"));
     assertEquals(0, erased.exitCode(), erased::toString);
     assertTrue(erased.out().contains("backup 1 created ") && erased.out().contains("m1, m2, m3"));

@@ -205,14 +205,13 @@ class P4ReencryptionTest {
     keys.reencrypt("damaged");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              String report = cli.succeed("key", "reencrypt", "/damaged", "--status");
-              assertTrue(
-                  report.contains("1 file(s) left")
-                      && report.contains("/damaged/lost: cannot be rewritten"),
-                  report);
-            });
+        .untilAsserted(() -> {
+          String report = cli.succeed("key", "reencrypt", "/damaged", "--status");
+          assertTrue(
+              report.contains("1 file(s) left")
+                  && report.contains("/damaged/lost: cannot be rewritten"),
+              report);
+        });
     cli.succeed("rm", "--skip-trash", "/damaged/lost");
     finish("damaged");
     assertArrayEquals(DATA, Contents.read(files, "/damaged/intact"));

@@ -81,13 +81,12 @@ class P5AccessTokenTest {
           await()
               .atMost(SHORT_TTL)
               .pollInterval(Duration.ofMillis(100))
-              .until(
-                  () -> {
-                    assertEquals("alice", client.files().stat("/demo/by-token").owner());
-                    int next = offset.addAndGet(70_001) % LENGTH;
-                    assertEquals(1, reader.read(next, new byte[1], 0, 1));
-                    return Instant.now().isAfter(beforeExpiry);
-                  });
+              .until(() -> {
+                assertEquals("alice", client.files().stat("/demo/by-token").owner());
+                int next = offset.addAndGet(70_001) % LENGTH;
+                assertEquals(1, reader.read(next, new byte[1], 0, 1));
+                return Instant.now().isAfter(beforeExpiry);
+              });
           awaitRefused(() -> client.files().stat("/demo/by-token"));
           // Storage nodes reject the handshake on new connections and the request on existing ones.
           assertThrows(SkerryException.class, () -> reader.read(LENGTH - 10, new byte[1], 0, 1));

@@ -37,15 +37,14 @@ class P5AuditTest {
 
   private static void assertAuditedOnce(LocalCluster cluster, String... parts) {
     await()
-        .untilAsserted(
-            () -> {
-              List<String> lines = auditLines(cluster);
-              long count =
-                  lines.stream()
-                      .filter(line -> List.of(parts).stream().allMatch(line::contains))
-                      .count();
-              assertEquals(1, count, () -> List.of(parts) + " in " + lines);
-            });
+        .untilAsserted(() -> {
+          List<String> lines = auditLines(cluster);
+          long count =
+              lines.stream()
+                  .filter(line -> List.of(parts).stream().allMatch(line::contains))
+                  .count();
+          assertEquals(1, count, () -> List.of(parts) + " in " + lines);
+        });
   }
 
   private static void assertDeletionsAudited(LocalCluster cluster) throws IOException {

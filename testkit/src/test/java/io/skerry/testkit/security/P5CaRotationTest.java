@@ -117,17 +117,15 @@ class P5CaRotationTest {
       byte[] half = Contents.of(2, 3 << 20);
       open.write(half);
       Future<?> load =
-          threads.submit(
-              () ->
-                  await()
-                      .forever()
-                      .pollInterval(Duration.ofMillis(300))
-                      .until(
-                          () -> {
-                            Contents.overwrite(alice.files(), "/demo/f", CONTENT);
-                            assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
-                            return done.get();
-                          }));
+          threads.submit(() ->
+              await()
+                  .forever()
+                  .pollInterval(Duration.ofMillis(300))
+                  .until(() -> {
+                    Contents.overwrite(alice.files(), "/demo/f", CONTENT);
+                    assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
+                    return done.get();
+                  }));
       try {
         PrivateKey before = serverTls("s1").key();
         cli.succeed("key", "rotate", "--ca");
@@ -299,10 +297,8 @@ class P5CaRotationTest {
     cli.succeed("key", "add", masterKey().toString());
     eventually(() -> cli.run(List.of("key", "rotate", "--master")).exitCode() == 0);
     cluster.restart("s1");
-    eventually(
-        () ->
-            admin.keys().ca().retiresAt().isEmpty()
-                && admin.keys().ca().pendingServers().isEmpty());
+    eventually(() ->
+        admin.keys().ca().retiresAt().isEmpty() && admin.keys().ca().pendingServers().isEmpty());
     cli.succeed("backup", "create", directory.resolve("backup").toString());
   }
 

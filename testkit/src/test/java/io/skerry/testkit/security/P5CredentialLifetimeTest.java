@@ -166,14 +166,13 @@ class P5CredentialLifetimeTest {
     assertTrue(keys.rotateCa(Duration.ofHours(1)).pendingUsers().contains("gateway/s3"));
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              for (Skerry client : clients) {
-                client.cluster().whoAmI();
-              }
-              return Stream.of("admin", "alice", "gateway/s3")
-                  .noneMatch(keys.ca().pendingUsers()::contains);
-            });
+        .until(() -> {
+          for (Skerry client : clients) {
+            client.cluster().whoAmI();
+          }
+          return Stream.of("admin", "alice", "gateway/s3")
+              .noneMatch(keys.ca().pendingUsers()::contains);
+        });
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()

@@ -130,15 +130,14 @@ class P5ImpersonationTest {
   private static void awaitCached(Skerry client, PosixUser user, String directory) {
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              long hits = client.metadataCache().hits();
-              List<Callable<?>> reads = cacheableReads(client.files().impersonate(user), directory);
-              for (Callable<?> read : reads) {
-                read.call();
-              }
-              return client.metadataCache().hits() - hits == reads.size();
-            });
+        .until(() -> {
+          long hits = client.metadataCache().hits();
+          List<Callable<?>> reads = cacheableReads(client.files().impersonate(user), directory);
+          for (Callable<?> read : reads) {
+            read.call();
+          }
+          return client.metadataCache().hits() - hits == reads.size();
+        });
   }
 
   @Test
@@ -178,11 +177,10 @@ class P5ImpersonationTest {
       FileSystem impersonated = client.files().impersonate(unregistered);
       await()
           .atMost(Duration.ofSeconds(12)) // below the 20 s cache entry TTL
-          .untilAsserted(
-              () ->
-                  assertRefused(
-                      ErrorCode.NOT_PERMITTED,
-                      () -> CachedFiles.of(impersonated).lookup(directory + "/f")));
+          .untilAsserted(() ->
+              assertRefused(
+                  ErrorCode.NOT_PERMITTED,
+                  () -> CachedFiles.of(impersonated).lookup(directory + "/f")));
     }
   }
 
@@ -284,11 +282,10 @@ class P5ImpersonationTest {
     try (Skerry caching = Skerry.connect(config)) {
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                caching.files().stat("/demo/acting-kept/f");
-                return caching.metadataCache().hits() > 0;
-              });
+          .until(() -> {
+            caching.files().stat("/demo/acting-kept/f");
+            return caching.metadataCache().hits() > 0;
+          });
       FileSystem impersonated = caching.files().impersonate(unregistered);
       await()
           .atMost(TIMEOUT)

@@ -166,12 +166,10 @@ class P5MacRotationTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(300))
-          .untilAsserted(
-              () -> {
-                String reason =
-                    assertThrows(StatusRuntimeException.class, fromMember::read).toString();
-                assertTrue(reason.contains("was retired"), reason);
-              });
+          .untilAsserted(() -> {
+            String reason = assertThrows(StatusRuntimeException.class, fromMember::read).toString();
+            assertTrue(reason.contains("was retired"), reason);
+          });
     }
   }
 

@@ -275,11 +275,10 @@ class P5MaliciousClientTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              startCall(channel, NamespaceServiceGrpc.getListMethod(), _ -> {}).sendMessage(large);
-              return refusal(channel, large).equals(Optional.of(ErrorCode.BUSY));
-            });
+        .until(() -> {
+          startCall(channel, NamespaceServiceGrpc.getListMethod(), _ -> {}).sendMessage(large);
+          return refusal(channel, large).equals(Optional.of(ErrorCode.BUSY));
+        });
 
     assertReachesService(channel(cluster.config("alice", "a").tls(), leader), padded(1));
   }
@@ -339,23 +338,22 @@ class P5MaliciousClientTest {
     await()
         .atMost(TIMEOUT)
         .ignoreException(StatusRuntimeException.class)
-        .untilAsserted(
-            () -> {
-              String leader = leader();
-              OpenSessionReply session =
-                  sessions(alice, leader)
-                      .openSession(OpenSessionRequest.newBuilder().setNamespace("demo").build());
-              EndSessionRequest end =
-                  EndSessionRequest.newBuilder()
-                      .setGroup(session.getGroup())
-                      .setSession(session.getSession())
-                      .build();
+        .untilAsserted(() -> {
+          String leader = leader();
+          OpenSessionReply session =
+              sessions(alice, leader)
+                  .openSession(OpenSessionRequest.newBuilder().setNamespace("demo").build());
+          EndSessionRequest end =
+              EndSessionRequest.newBuilder()
+                  .setGroup(session.getGroup())
+                  .setSession(session.getSession())
+                  .build();
 
-              StatusRuntimeException refused =
-                  assertThrows(
-                      StatusRuntimeException.class, () -> sessions(token, leader).endSession(end));
+          StatusRuntimeException refused =
+              assertThrows(
+                  StatusRuntimeException.class, () -> sessions(token, leader).endSession(end));
 
-              assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(refused));
-            });
+          assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(refused));
+        });
   }
 }

@@ -112,11 +112,9 @@ class P5NamespaceRolesTest {
         Skerry.connect(cluster.config("bob", "a").withMetadataCacheBytes(1 << 20))) {
       await()
           .atMost(REVOCATION_BOUND)
-          .until(
-              () ->
-                  CachedFiles.of(caching.files()).statWithLease(file).untilNanos()
-                          - System.nanoTime()
-                      > 0);
+          .until(() ->
+              CachedFiles.of(caching.files()).statWithLease(file).untilNanos() - System.nanoTime()
+                  > 0);
 
       alice.cluster().grantRole("roles-none", "everybody", NamespaceRole.NONE);
 
@@ -162,11 +160,9 @@ class P5NamespaceRolesTest {
       await()
           .atMost(REVOCATION_BOUND)
           .ignoreException(SkerryException.class)
-          .until(
-              () ->
-                  CachedFiles.of(caching.files()).statWithLease(file).untilNanos()
-                          - System.nanoTime()
-                      > 0);
+          .until(() ->
+              CachedFiles.of(caching.files()).statWithLease(file).untilNanos() - System.nanoTime()
+                  > 0);
       assertArrayEquals(CONTENT, Contents.read(impersonated, file));
 
       cli.succeed("user", "groups", "hand", "none");

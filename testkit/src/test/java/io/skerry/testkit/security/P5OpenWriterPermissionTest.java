@@ -96,11 +96,10 @@ class P5OpenWriterPermissionTest {
   private static void awaitDenied(FileSystem files, String inodePath) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    ErrorCode.PERMISSION_DENIED,
-                    assertThrows(SkerryException.class, () -> files.truncate(inodePath, 0))
-                        .errorCode()));
+        .untilAsserted(() ->
+            assertEquals(
+                ErrorCode.PERMISSION_DENIED,
+                assertThrows(SkerryException.class, () -> files.truncate(inodePath, 0))
+                    .errorCode()));
   }
 }

@@ -172,10 +172,8 @@ class P5OperatorRoleTest {
             .build();
     try {
       return P5MirrorIdentityTest.methods(services).stream()
-          .filter(
-              it ->
-                  P5MirrorIdentityTest.call(channel, it).getCode()
-                      != ErrorCode.ROLE_REFUSED.number())
+          .filter(it ->
+              P5MirrorIdentityTest.call(channel, it).getCode() != ErrorCode.ROLE_REFUSED.number())
           .map(it -> it.getFullMethodName().replace("skerry.rpc.v1.", ""))
           .sorted()
           .toList();

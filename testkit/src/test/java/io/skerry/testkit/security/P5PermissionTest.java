@@ -101,11 +101,10 @@ class P5PermissionTest {
           HeartbeatRequest.newBuilder().setFormatLevel(FormatLevel.NEWEST).setName("s1").build();
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          rpcError(
-              () ->
-                  StorageMembershipServiceGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(10, TimeUnit.SECONDS)
-                      .heartbeat(forged)));
+          rpcError(() ->
+              StorageMembershipServiceGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(10, TimeUnit.SECONDS)
+                  .heartbeat(forged)));
     } finally {
       channel.shutdownNow();
     }
@@ -136,12 +135,11 @@ class P5PermissionTest {
     try {
       assertEquals(
           ErrorCode.CAPABILITY_REFUSED,
-          rpcError(
-              () ->
-                  ChunkServiceGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(10, TimeUnit.SECONDS)
-                      .read(forged)
-                      .next()));
+          rpcError(() ->
+              ChunkServiceGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(10, TimeUnit.SECONDS)
+                  .read(forged)
+                  .next()));
     } finally {
       channel.shutdownNow();
     }

@@ -147,16 +147,15 @@ class P5RevocationTest {
       var renew = RenewSessionRequest.newBuilder().setSession(session).build();
       await()
           .atMost(REVOCATION_BOUND)
-          .untilAsserted(
-              () -> {
-                var failure =
-                    assertThrows(
-                        StatusRuntimeException.class,
-                        () -> callRoot(cluster, successor, stub -> stub.renewSession(renew)));
-                assertEquals(
-                    ErrorCode.SESSION_LOST.number(),
-                    ErrorTrailer.detail(failure).orElseThrow().getCode());
-              });
+          .untilAsserted(() -> {
+            var failure =
+                assertThrows(
+                    StatusRuntimeException.class,
+                    () -> callRoot(cluster, successor, stub -> stub.renewSession(renew)));
+            assertEquals(
+                ErrorCode.SESSION_LOST.number(),
+                ErrorTrailer.detail(failure).orElseThrow().getCode());
+          });
     }
   }
 
@@ -243,11 +242,10 @@ class P5RevocationTest {
   private static void awaitRefused(Callable<?> call) {
     await()
         .atMost(REVOCATION_BOUND)
-        .untilAsserted(
-            () -> {
-              SkerryException refused = assertThrows(SkerryException.class, call::call);
-              assertEquals(ErrorCode.UNAUTHENTICATED, refused.errorCode(), refused::getMessage);
-            });
+        .untilAsserted(() -> {
+          SkerryException refused = assertThrows(SkerryException.class, call::call);
+          assertEquals(ErrorCode.UNAUTHENTICATED, refused.errorCode(), refused::getMessage);
+        });
   }
 
   /// Waits until the storage node rejects the certificate. An expired capability would yield a
@@ -255,10 +253,9 @@ class P5RevocationTest {
   private static void awaitRejectedByStorageNode(RawBlockRead read) {
     await()
         .atMost(REVOCATION_BOUND)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    Status.Code.UNAUTHENTICATED,
-                    assertThrows(StatusRuntimeException.class, read::read).getStatus().getCode()));
+        .untilAsserted(() ->
+            assertEquals(
+                Status.Code.UNAUTHENTICATED,
+                assertThrows(StatusRuntimeException.class, read::read).getStatus().getCode()));
   }
 }

@@ -316,15 +316,14 @@ class P5ScopedCallsTest {
     List<Map.Entry<String, Object>> values = new ArrayList<>();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              for (Object each : value instanceof List<?> list ? list : List.of(value)) {
-                values.add(Map.entry(field.getName(), each));
-                if (each instanceof Message nested) {
-                  values(nested).forEach(values::add);
-                }
-              }
-            });
+        .forEach((field, value) -> {
+          for (Object each : value instanceof List<?> list ? list : List.of(value)) {
+            values.add(Map.entry(field.getName(), each));
+            if (each instanceof Message nested) {
+              values(nested).forEach(values::add);
+            }
+          }
+        });
     return values.stream();
   }
 

@@ -137,11 +137,10 @@ class P5StolenNodeTest {
       }
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          clientError(
-              () ->
-                  skerry
-                      .cluster()
-                      .createJoinToken(Role.USER, "alice", "a", "r1", Duration.ofMinutes(1))));
+          clientError(() ->
+              skerry
+                  .cluster()
+                  .createJoinToken(Role.USER, "alice", "a", "r1", Duration.ofMinutes(1))));
     }
   }
 
@@ -181,11 +180,10 @@ class P5StolenNodeTest {
               .build();
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          rpcError(
-              () ->
-                  StorageMembershipServiceGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(20, TimeUnit.SECONDS)
-                      .groupHeartbeat(asPeer)));
+          rpcError(() ->
+              StorageMembershipServiceGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(20, TimeUnit.SECONDS)
+                  .groupHeartbeat(asPeer)));
     } finally {
       channel.shutdownNow();
     }

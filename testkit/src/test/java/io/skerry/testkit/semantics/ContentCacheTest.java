@@ -43,12 +43,11 @@ class ContentCacheTest {
       Contents.write(alice.files(), PATH, content);
       alice.files().setMode(PATH, 0600);
       await()
-          .until(
-              () -> {
-                long before = bytesReadFromNodes(alice);
-                assertArrayEquals(content, Contents.read(alice.files(), PATH));
-                return bytesReadFromNodes(alice) == before;
-              });
+          .until(() -> {
+            long before = bytesReadFromNodes(alice);
+            assertArrayEquals(content, Contents.read(alice.files(), PATH));
+            return bytesReadFromNodes(alice) == before;
+          });
     }
     try (Skerry secondClient = Skerry.connect(config(cluster, "alice"));
         Skerry bob = Skerry.connect(config(cluster, "bob"))) {

@@ -56,12 +56,11 @@ class CreateAllTest {
 
   private static List<String> describe(List<CreateOutcome> outcomes) {
     return outcomes.stream()
-        .map(
-            outcome ->
-                switch (outcome) {
-                  case CreateOutcome.Created created -> created.status().size() + " bytes";
-                  case CreateOutcome.Failed failed -> failed.failure().errorCode().name();
-                })
+        .map(outcome ->
+            switch (outcome) {
+              case CreateOutcome.Created created -> created.status().size() + " bytes";
+              case CreateOutcome.Failed failed -> failed.failure().errorCode().name();
+            })
         .toList();
   }
 

@@ -67,14 +67,13 @@ final class LocksTest {
     CompletableFuture<Optional<FileLock>> future = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                future.complete(editor.lock(spec, TIMEOUT));
-              } catch (SkerryException | InterruptedException | RuntimeException e) {
-                future.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            future.complete(editor.lock(spec, TIMEOUT));
+          } catch (SkerryException | InterruptedException | RuntimeException e) {
+            future.completeExceptionally(e);
+          }
+        });
     return future;
   }
 
@@ -204,16 +203,15 @@ final class LocksTest {
       CompletableFuture<Boolean> ended = new CompletableFuture<>();
       Thread waiter =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      ended.complete(b.lock(FULL_RANGE, TIMEOUT).isEmpty());
-                    } catch (InterruptedException e) {
-                      ended.complete(true);
-                    } catch (SkerryException e) {
-                      ended.completeExceptionally(e);
-                    }
-                  });
+              .start(() -> {
+                try {
+                  ended.complete(b.lock(FULL_RANGE, TIMEOUT).isEmpty());
+                } catch (InterruptedException e) {
+                  ended.complete(true);
+                } catch (SkerryException e) {
+                  ended.completeExceptionally(e);
+                }
+              });
       waiter.interrupt();
       assertTrue(ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       first.close();

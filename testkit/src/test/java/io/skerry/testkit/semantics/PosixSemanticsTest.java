@@ -216,21 +216,19 @@ class PosixSemanticsTest {
   private static CompletableFuture<Void> append(FileSystem files, char letter, int records) {
     byte[] record = new byte[RECORD_BYTES];
     Arrays.fill(record, (byte) letter);
-    return CompletableFuture.runAsync(
-        () -> {
-          try (FileWriter writer =
+    return CompletableFuture.runAsync(() -> {
+      try (FileWriter writer = files.create("/demo/log", CreateOptions.defaults().appending())) {
+        for (int i = 0; i < records / 2; i++) {
+          writer.write(record);
+          writer.sync();
+          try (FileWriter shortLived =
               files.create("/demo/log", CreateOptions.defaults().appending())) {
-            for (int i = 0; i < records / 2; i++) {
-              writer.write(record);
-              writer.sync();
-              try (FileWriter shortLived =
-                  files.create("/demo/log", CreateOptions.defaults().appending())) {
-                shortLived.write(record);
-              }
-            }
-          } catch (IOException e) {
-            throw new IllegalStateException(e);
+            shortLived.write(record);
           }
-        });
+        }
+      } catch (IOException e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 }

@@ -141,12 +141,10 @@ class SnapshotReadsTest {
       // Only the root's sibling digests can answer the lookup of a new name.
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                assertFails(
-                    ErrorCode.NOT_FOUND, () -> cache.lookup(root + '/' + UUID.randomUUID()));
-                return bob.metadataCache().hits() > 0;
-              });
+          .until(() -> {
+            assertFails(ErrorCode.NOT_FOUND, () -> cache.lookup(root + '/' + UUID.randomUUID()));
+            return bob.metadataCache().hits() > 0;
+          });
       assertTrue(cache.lookup(root + "/.snapshots").status().isDirectory());
       assertArrayEquals(DATA, Contents.read(bob.files(), old + "/large"));
       files.snapshots().rename(root, "s", "t");

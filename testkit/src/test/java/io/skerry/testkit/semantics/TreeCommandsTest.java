@@ -226,14 +226,13 @@ class TreeCommandsTest {
     AtomicBoolean stopped = new AtomicBoolean();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Boolean> swapping =
-          threads.submit(
-              () -> {
-                while (!stopped.get()) {
-                  alice.files().exchange(bait + "/0", bait + "/link");
-                  alice.files().exchange(bait + "/1/0", bait + "/1/link");
-                }
-                return true;
-              });
+          threads.submit(() -> {
+            while (!stopped.get()) {
+              alice.files().exchange(bait + "/0", bait + "/link");
+              alice.files().exchange(bait + "/1/0", bait + "/1/link");
+            }
+            return true;
+          });
       try {
         for (int round = 0; round < 8; round++) {
           cli.run(List.of("--as", "admin", "chmod", "-R", "777", bait));

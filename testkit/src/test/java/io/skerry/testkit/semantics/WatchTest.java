@@ -150,14 +150,13 @@ class WatchTest {
         for (int i = 0; i < WRITERS; i++) {
           String home = "/demo/busy/w" + i;
           written.add(
-              writers.submit(
-                  () -> {
-                    alice.files().createDirectory(home, 0755);
-                    for (int j = 0; j < MAX_RETAINED_EVENTS / WRITERS + 50; j++) {
-                      alice.files().setMode(home, j % 2 == 0 ? 0755 : 0700);
-                    }
-                    return home;
-                  }));
+              writers.submit(() -> {
+                alice.files().createDirectory(home, 0755);
+                for (int j = 0; j < MAX_RETAINED_EVENTS / WRITERS + 50; j++) {
+                  alice.files().setMode(home, j % 2 == 0 ? 0755 : 0700);
+                }
+                return home;
+              }));
         }
         for (Future<?> one : written) {
           one.get();
@@ -165,10 +164,9 @@ class WatchTest {
         String cursor = slow.cursor();
         await()
             .atMost(Duration.ofSeconds(60))
-            .until(
-                () ->
-                    errorCodeOf(() -> alice.files().watch("/demo", cursor))
-                        == ErrorCode.CURSOR_EXPIRED);
+            .until(() ->
+                errorCodeOf(() -> alice.files().watch("/demo", cursor))
+                    == ErrorCode.CURSOR_EXPIRED);
         assertEquals(ErrorCode.CURSOR_EXPIRED, errorCodeOf(() -> slow.next(TIMEOUT)));
         assertEquals(
             new Endpoint.Hints(Set.of(""), endpoint.changes("").cursor()),

@@ -435,12 +435,11 @@ class SignOnTest {
         };
     ContinuousSync sync = new ContinuousSync(connect(device), target, Optional.empty(), listener);
     Thread thread = Thread.ofPlatform().start(sync::run);
-    opened.push(
-        () -> {
-          sync.stop();
-          thread.join();
-          sync.close();
-        });
+    opened.push(() -> {
+      sync.stop();
+      thread.join();
+      sync.close();
+    });
     return () -> Objects.requireNonNull(latest.get());
   }
 }

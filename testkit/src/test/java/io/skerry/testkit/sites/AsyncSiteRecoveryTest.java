@@ -44,12 +44,11 @@ class AsyncSiteRecoveryTest {
         await()
             .atMost(TIMEOUT)
             .ignoreExceptions()
-            .untilAsserted(
-                () ->
-                    assertArrayEquals(
-                        OLD,
-                        Contents.read(
-                            client.files(), "/far/.snapshots/" + recoveryPoint(client) + "/f")));
+            .untilAsserted(() ->
+                assertArrayEquals(
+                    OLD,
+                    Contents.read(
+                        client.files(), "/far/.snapshots/" + recoveryPoint(client) + "/f")));
         client.cluster().pauseJob(Job.REPAIR, Duration.ofHours(1));
         Files.write(cli.home().resolve("new"), NEW);
         cli.succeed("put", "-f", "new", "/far/f");

@@ -81,10 +81,9 @@ class SiteCacheTest {
     cli.succeed("namespace", "set", "lake", "erasure-coding=rs-2-1", "erasure-coding-after=1s");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                admin.cluster().namespaces().stream()
-                    .anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
+        .until(() ->
+            admin.cluster().namespaces().stream()
+                .anyMatch(it -> it.erasureCodedBytes() == CONTENT.length));
     assertFetchedOnce(SITE_B, "skerry_storage_cache_remote_bytes_total");
 
     readFromStoreWithoutShards(cli);

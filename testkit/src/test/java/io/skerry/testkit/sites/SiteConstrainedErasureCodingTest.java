@@ -151,16 +151,14 @@ class SiteConstrainedErasureCodingTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              List<Long> stored = new ArrayList<>();
-              for (int i = first; i < first + expected.size(); i++) {
-                stored.add(
-                    (long) StatusPages.metric(cluster, "s" + i, "skerry_storage_logical_bytes")
-                        >> 20);
-              }
-              assertEquals(expected, stored);
-            });
+        .untilAsserted(() -> {
+          List<Long> stored = new ArrayList<>();
+          for (int i = first; i < first + expected.size(); i++) {
+            stored.add(
+                (long) StatusPages.metric(cluster, "s" + i, "skerry_storage_logical_bytes") >> 20);
+          }
+          assertEquals(expected, stored);
+        });
   }
 
   private static byte[] content(int i) {

@@ -66,10 +66,9 @@ class SiteConstraintTest {
       cluster.kill("s1");
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  admin.cluster().health().problems().stream()
-                      .anyMatch(it -> it.code() == ProblemCode.SITE_CONSTRAINT_UNMET));
+          .until(() ->
+              admin.cluster().health().problems().stream()
+                  .anyMatch(it -> it.code() == ProblemCode.SITE_CONSTRAINT_UNMET));
       cluster.addStorageNode();
       cluster.addStorageNode();
       awaitStoredBytes(cluster, Map.of("s2", 0L, "s4", 0L, "s5", bytes));

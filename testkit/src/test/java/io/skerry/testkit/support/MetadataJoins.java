@@ -34,13 +34,12 @@ public final class MetadataJoins {
       await()
           .atMost(TIMEOUT)
           .ignoreExceptions()
-          .until(
-              () -> {
-                Duration waited = Duration.ofNanos(System.nanoTime() - since);
-                return admin.cluster().describe().nodes().stream()
-                    .filter(node -> node.role() == Role.METADATA)
-                    .allMatch(node -> node.isUp() && node.lastSeenAgo().compareTo(waited) < 0);
-              });
+          .until(() -> {
+            Duration waited = Duration.ofNanos(System.nanoTime() - since);
+            return admin.cluster().describe().nodes().stream()
+                .filter(node -> node.role() == Role.METADATA)
+                .allMatch(node -> node.isUp() && node.lastSeenAgo().compareTo(waited) < 0);
+          });
     }
   }
 
@@ -49,10 +48,9 @@ public final class MetadataJoins {
     start(cluster, cli, name, site, "--learner");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                cli.succeed("node", "list")
-                    .lines()
-                    .anyMatch(line -> line.startsWith(name + ' ') && line.contains(" learner")));
+        .until(() ->
+            cli.succeed("node", "list")
+                .lines()
+                .anyMatch(line -> line.startsWith(name + ' ') && line.contains(" learner")));
   }
 }

@@ -58,16 +58,13 @@ public final class StoppedNode implements AutoCloseable {
   /// group.
   public List<ChunkRecord> chunksOfLargestPlacementGroup() {
     return store()
-        .withInventory(
-            inventory ->
-                IntStream.range(1, GROUPS)
-                    .boxed()
-                    .flatMap(
-                        group ->
-                            inventory.placementGroups(group).stream()
-                                .map(pg -> all(inventory, pg, group)))
-                    .max(Comparator.comparingInt(List::size))
-                    .orElse(List.of()));
+        .withInventory(inventory ->
+            IntStream.range(1, GROUPS)
+                .boxed()
+                .flatMap(group ->
+                    inventory.placementGroups(group).stream().map(pg -> all(inventory, pg, group)))
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of()));
   }
 
   private static List<ChunkRecord> all(ChunkInventory inventory, int pg, int group) {
@@ -77,12 +74,11 @@ public final class StoppedNode implements AutoCloseable {
   /// Returns the chunk ID counters of all stored chunks of a metadata group.
   public Set<Long> counters(int group) {
     return store()
-        .withInventory(
-            inventory ->
-                inventory.placementGroups(group).stream()
-                    .flatMap(pg -> all(inventory, pg, group).stream())
-                    .map(chunk -> chunk.key().chunk().low())
-                    .collect(Collectors.toCollection(TreeSet::new)));
+        .withInventory(inventory ->
+            inventory.placementGroups(group).stream()
+                .flatMap(pg -> all(inventory, pg, group).stream())
+                .map(chunk -> chunk.key().chunk().low())
+                .collect(Collectors.toCollection(TreeSet::new)));
   }
 
   /// Returns the keys of all stored chunks and shards.

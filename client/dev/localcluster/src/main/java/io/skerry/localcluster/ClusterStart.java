@@ -47,14 +47,13 @@ public final class ClusterStart {
 
   /// Creates the cluster if necessary and starts all stopped servers.
   public void run(LocalPlan plan) throws IOException {
-    cluster.withLock(
-        () -> {
-          new StandaloneProcess(layout).awaitInitialized();
-          if (!cluster.exists()) {
-            create(plan);
-          }
-          startAll();
-        });
+    cluster.withLock(() -> {
+      new StandaloneProcess(layout).awaitInitialized();
+      if (!cluster.exists()) {
+        create(plan);
+      }
+      startAll();
+    });
   }
 
   /// Starts the existing cluster, or a new standalone server if there is none. Either has the
@@ -72,23 +71,22 @@ public final class ClusterStart {
   /// Converts a standalone server to a multi-process cluster and replicates its data. If this is
   /// interrupted, the next `dev start` completes it.
   public void grow(LocalPlan plan) throws IOException {
-    cluster.withLock(
-        () -> {
-          Description before = layout.readOrFail();
-          requireLoopback(before);
-          // Start the existing nodes first, so that their ports are not allocated to new ones.
-          startAll();
-          List<LocalNode> nodes =
-              plan.nodes().stream()
-                  .map(node -> before.node(node.name()).orElse(node).inOwnProcess())
-                  .toList();
-          requireNoOtherNodes(nodes, before);
-          launcher.progress("converting the standalone server to a cluster; its data is kept");
-          ClusterStop.stop(cluster.processes());
-          Files.writeString(layout.dir().resolve(LocalLayout.GROWING), "");
-          layout.write(before.withNodes(nodes));
-          startAll();
-        });
+    cluster.withLock(() -> {
+      Description before = layout.readOrFail();
+      requireLoopback(before);
+      // Start the existing nodes first, so that their ports are not allocated to new ones.
+      startAll();
+      List<LocalNode> nodes =
+          plan.nodes().stream()
+              .map(node -> before.node(node.name()).orElse(node).inOwnProcess())
+              .toList();
+      requireNoOtherNodes(nodes, before);
+      launcher.progress("converting the standalone server to a cluster; its data is kept");
+      ClusterStop.stop(cluster.processes());
+      Files.writeString(layout.dir().resolve(LocalLayout.GROWING), "");
+      layout.write(before.withNodes(nodes));
+      startAll();
+    });
   }
 
   private void requireNoOtherNodes(List<LocalNode> planned, Description before) throws IOException {
@@ -134,10 +132,9 @@ public final class ClusterStart {
     int replicas = Math.min(Provisioner.REPLICAS, cluster.processes(ServerRole.STORAGE).size());
     List<String> names =
         admin.namespaces().stream()
-            .filter(
-                namespace ->
-                    namespace.get(NamespaceSetting.REPLICAS) < replicas
-                        && namespace.get(NamespaceSetting.SITES).isUnconstrained())
+            .filter(namespace ->
+                namespace.get(NamespaceSetting.REPLICAS) < replicas
+                    && namespace.get(NamespaceSetting.SITES).isUnconstrained())
             .map(NamespaceStatus::name)
             .toList();
     if (!names.isEmpty()) {
@@ -150,10 +147,9 @@ public final class ClusterStart {
         .await(
             () ->
                 admin.describe().placementGroups().stream()
-                    .allMatch(
-                        group ->
-                            Collections.frequency(group.states(), PlacementState.FULL)
-                                >= group.replicas()),
+                    .allMatch(group ->
+                        Collections.frequency(group.states(), PlacementState.FULL)
+                            >= group.replicas()),
             () -> withoutRemoved(servers).forEach(ServerProcess::checkAlive));
     Files.delete(layout.dir().resolve(LocalLayout.GROWING));
     return replicas + " replicas of all data";
@@ -184,27 +180,24 @@ public final class ClusterStart {
 
   /// Adds a server of any role. The metadata servers must be running.
   public void add(LocalNode node) throws IOException {
-    cluster.withLock(
-        () -> {
-          Description before = layout.readOrFail();
-          requireLoopback(before);
-          List<LocalNode> nodes = new ArrayList<>(before.nodes());
-          nodes.add(
-              new RelayController(cluster).isEnabled()
-                  ? RelayController.withListenPort(node)
-                  : node);
-          layout.write(before.withNodes(nodes));
-          try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
-            Provisioner members = new Provisioner(layout, admin);
-            timed(
-                node.name(),
-                () ->
-                    node.role() == ServerRole.METADATA
-                        ? joinMetadata(members)
-                        : startStorageAndWorkers(members));
-          }
-          layout.write(layout.readOrFail());
-        });
+    cluster.withLock(() -> {
+      Description before = layout.readOrFail();
+      requireLoopback(before);
+      List<LocalNode> nodes = new ArrayList<>(before.nodes());
+      nodes.add(
+          new RelayController(cluster).isEnabled() ? RelayController.withListenPort(node) : node);
+      layout.write(before.withNodes(nodes));
+      try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
+        Provisioner members = new Provisioner(layout, admin);
+        timed(
+            node.name(),
+            () ->
+                node.role() == ServerRole.METADATA
+                    ? joinMetadata(members)
+                    : startStorageAndWorkers(members));
+      }
+      layout.write(layout.readOrFail());
+    });
   }
 
   /// Joins the metadata servers that have no configuration yet, one at a time.

@@ -81,23 +81,22 @@ public final class RelayController {
 
   /// Moves all servers behind the relay with a rolling restart.
   public void enable(Launcher launcher) throws IOException {
-    cluster.withLock(
-        () -> {
-          Description before = layout.readOrFail();
-          List<LocalNode> nodes = new ArrayList<>();
-          for (LocalNode node : before.nodes()) {
-            nodes.add(withListenPort(node));
-          }
-          if (!nodes.equals(before.nodes())) {
-            layout.write(before.withNodes(nodes));
-          }
-          start(launcher);
-          for (ServerProcess process : cluster.processes()) {
-            if (!isBehind(process.node())) {
-              restart(process, launcher);
-            }
-          }
-        });
+    cluster.withLock(() -> {
+      Description before = layout.readOrFail();
+      List<LocalNode> nodes = new ArrayList<>();
+      for (LocalNode node : before.nodes()) {
+        nodes.add(withListenPort(node));
+      }
+      if (!nodes.equals(before.nodes())) {
+        layout.write(before.withNodes(nodes));
+      }
+      start(launcher);
+      for (ServerProcess process : cluster.processes()) {
+        if (!isBehind(process.node())) {
+          restart(process, launcher);
+        }
+      }
+    });
   }
 
   /// Returns the currently isolated nodes.

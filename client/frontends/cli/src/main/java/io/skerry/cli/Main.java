@@ -51,14 +51,13 @@ public final class Main {
     byte[] message =
         "skerry: out of memory (for a larger heap, set SKERRY_JAVA_OPTS=-Xmx1g)\n"
             .getBytes(StandardCharsets.UTF_8);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          if (failure instanceof OutOfMemoryError && HEAP_SPACE.equals(failure.getMessage())) {
-            System.err.write(message, 0, message.length);
-            Runtime.getRuntime().halt(ExitCode.FAILED);
-          }
-          terminal.error("internal error in thread " + thread.getName() + ":");
-          terminal.stackTrace(failure);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      if (failure instanceof OutOfMemoryError && HEAP_SPACE.equals(failure.getMessage())) {
+        System.err.write(message, 0, message.length);
+        Runtime.getRuntime().halt(ExitCode.FAILED);
+      }
+      terminal.error("internal error in thread " + thread.getName() + ":");
+      terminal.stackTrace(failure);
+    });
   }
 }

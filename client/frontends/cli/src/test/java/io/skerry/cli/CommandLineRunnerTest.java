@@ -112,14 +112,13 @@ class CommandLineRunnerTest {
 
   private static void collect(CommandLine line, String prefix, List<String> names) {
     line.getSubcommands()
-        .forEach(
-            (name, sub) -> {
-              if (!name.equals(sub.getCommandName())) {
-                return; // an alias
-              }
-              names.add(prefix + name);
-              collect(sub, prefix + name + ' ', names);
-            });
+        .forEach((name, sub) -> {
+          if (!name.equals(sub.getCommandName())) {
+            return; // an alias
+          }
+          names.add(prefix + name);
+          collect(sub, prefix + name + ' ', names);
+        });
   }
 
   @ParameterizedTest

@@ -164,13 +164,12 @@ public final class Mount implements AutoCloseable {
             .filter(it -> it.namespace().equals(namespace))
             .flatMap(it -> it.partners().stream())
             .map(it -> "/" + namespace + " to site " + it.name())
-            .forEach(
-                it ->
-                    log.accept(
-                        "warning: an administrator's mount does not follow "
-                            + it
-                            + " in a failover; mount it as a user, with skerry user"
-                            + " impersonate for allow_other"));
+            .forEach(it ->
+                log.accept(
+                    "warning: an administrator's mount does not follow "
+                        + it
+                        + " in a failover; mount it as a user, with skerry user"
+                        + " impersonate for allow_other"));
       }
     } catch (SkerryException e) {
       // The mount works without this advice.
@@ -197,12 +196,11 @@ public final class Mount implements AutoCloseable {
           new KernelCacheInvalidator(
               dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache());
       CachedFiles.of(handlers.site().files()).setInvalidationListener(invalidator);
-      handler.onHandover(
-          site -> {
-            log.accept("continuing at site " + site.name() + HANDOVER_EFFECT);
-            handlers.writeBack().returnDelegations();
-            CachedFiles.of(site.files()).setInvalidationListener(invalidator);
-          });
+      handler.onHandover(site -> {
+        log.accept("continuing at site " + site.name() + HANDOVER_EFFECT);
+        handlers.writeBack().returnDelegations();
+        CachedFiles.of(site.files()).setInvalidationListener(invalidator);
+      });
       handlers
           .writeBack()
           .beforeReturn(() -> invalidator.invalidate("", WriteBackDispatcher.DELEGATED_DENTRIES));

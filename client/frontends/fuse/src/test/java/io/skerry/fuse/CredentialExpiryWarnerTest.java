@@ -16,11 +16,8 @@ class CredentialExpiryWarnerTest {
 
     List<Integer> hours =
         IntStream.range(0, 100 * 24)
-            .filter(
-                hour ->
-                    warner
-                        .warningIfDue(at(hour), at((hour < renewalHour ? 90 : 168) * 24))
-                        .isPresent())
+            .filter(hour ->
+                warner.warningIfDue(at(hour), at((hour < renewalHour ? 90 : 168) * 24)).isPresent())
             .boxed()
             .toList();
 

@@ -46,12 +46,8 @@ final class DelegationTokens {
       return Optional.of(token(identifier, login.text(), uri));
     }
     NewAccessToken created =
-        HadoopExceptions.call(
-            () ->
-                connection
-                    .skerry()
-                    .cluster()
-                    .createAccessToken("", "Hadoop, renewer " + renewer, ttl));
+        HadoopExceptions.call(() ->
+            connection.skerry().cluster().createAccessToken("", "Hadoop, renewer " + renewer, ttl));
     Instant expiresAt = created.status().expires().orElseThrow();
     return Optional.of(
         token(identifier(created.status().user(), renewer, expiresAt), created.text(), uri));

@@ -565,15 +565,14 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       HadoopExceptions.call(() -> cluster().files().access(file, AclMapper.toBits(action)));
     }
     boolean allowed =
-        HadoopExceptions.call(
-            () -> {
-              FileAcls acls =
-                  status.hasAcl()
-                      ? cluster().files().attributes().acl(file)
-                      : new FileAcls(status, List.of(), List.of());
-              UserAccount caller = cluster().connection().skerry().cluster().whoAmI();
-              return acls.allows(caller, AclMapper.toBits(action));
-            });
+        HadoopExceptions.call(() -> {
+          FileAcls acls =
+              status.hasAcl()
+                  ? cluster().files().attributes().acl(file)
+                  : new FileAcls(status, List.of(), List.of());
+          UserAccount caller = cluster().connection().skerry().cluster().whoAmI();
+          return acls.allows(caller, AclMapper.toBits(action));
+        });
     if (!allowed) {
       throw new AccessControlException(path + ": permission denied for " + action);
     }

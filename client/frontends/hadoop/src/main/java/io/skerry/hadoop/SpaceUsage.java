@@ -47,14 +47,13 @@ final class SpaceUsage {
     }
     int replicas = HadoopExceptions.call(() -> connection.replicas(namespace));
     return HadoopExceptions.call(() -> findQuota(connection.files(), path))
-        .map(
-            it ->
-                new QuotaUsage.Builder()
-                    .fileAndDirectoryCount(it.inodes())
-                    .spaceConsumed(it.contentBytes() * replicas)
-                    .quota(toHadoopQuota(it.quotaInodes()))
-                    .spaceQuota(toHadoopQuota(it.quotaBytes() * replicas))
-                    .build());
+        .map(it ->
+            new QuotaUsage.Builder()
+                .fileAndDirectoryCount(it.inodes())
+                .spaceConsumed(it.contentBytes() * replicas)
+                .quota(toHadoopQuota(it.quotaInodes()))
+                .spaceQuota(toHadoopQuota(it.quotaBytes() * replicas))
+                .build());
   }
 
   private static Optional<DirectoryQuotaStatus> findQuota(FileSystem files, String path)
@@ -83,28 +82,26 @@ final class SpaceUsage {
     if (namespace.isEmpty()) {
       throw new IOException("/: quotas can be set only on namespaces and their directories");
     }
-    HadoopExceptions.run(
-        () -> {
-          Optional<DirectoryQuotaStatus> current = findQuota(connection.files(), path);
-          long inodes =
-              fromHadoopQuota(inodeQuota, 1, current.map(DirectoryQuotaStatus::quotaInodes));
-          long bytes =
-              fromHadoopQuota(
-                  spaceQuota,
-                  connection.replicas(namespace),
-                  current.map(DirectoryQuotaStatus::quotaBytes));
-          if (ClusterPaths.isNamespace(path)) {
-            connection
-                .skerry()
-                .cluster()
-                .updateNamespace(
-                    namespace,
-                    NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, bytes)
-                        .with(NamespaceSetting.QUOTA_INODES, inodes));
-          } else {
-            connection.files().quotas().set(path, bytes, inodes);
-          }
-        });
+    HadoopExceptions.run(() -> {
+      Optional<DirectoryQuotaStatus> current = findQuota(connection.files(), path);
+      long inodes = fromHadoopQuota(inodeQuota, 1, current.map(DirectoryQuotaStatus::quotaInodes));
+      long bytes =
+          fromHadoopQuota(
+              spaceQuota,
+              connection.replicas(namespace),
+              current.map(DirectoryQuotaStatus::quotaBytes));
+      if (ClusterPaths.isNamespace(path)) {
+        connection
+            .skerry()
+            .cluster()
+            .updateNamespace(
+                namespace,
+                NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, bytes)
+                    .with(NamespaceSetting.QUOTA_INODES, inodes));
+      } else {
+        connection.files().quotas().set(path, bytes, inodes);
+      }
+    });
   }
 
   private static long fromHadoopQuota(long quota, int replicas, Optional<Long> current) {

@@ -79,12 +79,11 @@ public record CreateOptions(
   /// Returns options that replace the data only if it is unchanged since `status` was read.
   /// Otherwise the open or the first commit fails with VERSION_CONFLICT and changes nothing.
   public CreateOptions replacing(FileStatus status) {
-    return with(
-        it -> {
-          it.ifExists = IfExists.REPLACE;
-          it.mustExist = true;
-          it.expected = Optional.of(status);
-        });
+    return with(it -> {
+      it.ifExists = IfExists.REPLACE;
+      it.mustExist = true;
+      it.expected = Optional.of(status);
+    });
   }
 
   /// Returns options that append to an existing file or create a new one.

@@ -62,12 +62,11 @@ public enum HistoryLoss {
             SNAPSHOTS_DAILY,
             SnapshotSource.WEEKLY,
             SNAPSHOTS_WEEKLY)
-        .forEach(
-            (schedule, setting) -> {
-              if (lowers(namespace, changes, setting)) {
-                lowered.put(schedule, changes.get(setting));
-              }
-            });
+        .forEach((schedule, setting) -> {
+          if (lowers(namespace, changes, setting)) {
+            lowered.put(schedule, changes.get(setting));
+          }
+        });
     if (lowered.isEmpty()) {
       return false;
     }

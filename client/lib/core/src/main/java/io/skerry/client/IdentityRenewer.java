@@ -40,12 +40,11 @@ public final class IdentityRenewer implements AutoCloseable {
   private static final List<IdentityFiles> CLAIMS = new CopyOnWriteArrayList<>();
 
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "skerry-identity-renewer");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "skerry-identity-renewer");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /// This renewer's entry in [#CLAIMS], until it is closed.
   private final AtomicReference<Optional<IdentityFiles>> claim;

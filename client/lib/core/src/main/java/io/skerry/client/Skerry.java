@@ -28,12 +28,11 @@ public interface Skerry extends AutoCloseable {
     // Not the context class loader: in Hadoop or Spark it may not see this library.
     return ServiceLoader.load(SkerryProvider.class, Skerry.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "META-INF/services/"
-                        + SkerryProvider.class.getName()
-                        + " is missing; keep service files when repackaging the Skerry client"))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "META-INF/services/"
+                    + SkerryProvider.class.getName()
+                    + " is missing; keep service files when repackaging the Skerry client"))
         .connect(config);
   }
 

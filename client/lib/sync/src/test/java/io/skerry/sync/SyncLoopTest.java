@@ -54,16 +54,14 @@ final class SyncLoopTest implements SyncLoop.Target, SyncLoop.Observer {
     Optional<Instant> success = Optional.of(statuses.take().lastSuccess().orElseThrow());
     assertEquals(
         new SyncStatus(State.OFFLINE, success, 3, 300, 0, 1, "no route"),
-        after(
-            () -> {
-              throw new OfflineException("no route", null);
-            }));
+        after(() -> {
+          throw new OfflineException("no route", null);
+        }));
     assertEquals(
         new SyncStatus(State.FAILED, success, 3, 300, 1, 1, "bug"),
-        after(
-            () -> {
-              throw new IllegalStateException("bug");
-            }));
+        after(() -> {
+          throw new IllegalStateException("bug");
+        }));
     assertEquals(
         new SyncStatus(State.ATTENTION, success, 2, 20, 1, 1, "a: why"),
         after(() -> report(Kind.ERROR, Kind.BUSY, Kind.OTHER_DIRECTION)));

@@ -347,13 +347,12 @@ final class AttributeMapper {
         number,
         target
             .name(id)
-            .map(
-                other ->
-                    name.get()
-                        + " is unknown at the target, where ID "
-                        + number
-                        + " belongs to "
-                        + other));
+            .map(other ->
+                name.get()
+                    + " is unknown at the target, where ID "
+                    + number
+                    + " belongs to "
+                    + other));
   }
 
   private static int idOf(Accounts accounts, String nameOrId) throws IOException {

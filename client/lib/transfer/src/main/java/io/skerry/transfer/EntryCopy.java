@@ -46,16 +46,15 @@ abstract class EntryCopy implements Runnable {
 
   @Override
   public final void run() {
-    attempt(
-        () -> {
-          if (context.to.admits(target, source.isDirectory())) {
-            begin(findExisting());
-          } else {
-            context.listener.warned(
-                source.path() + ": skipped, because it would be taken for Skerry's own state");
-            finish();
-          }
-        });
+    attempt(() -> {
+      if (context.to.admits(target, source.isDirectory())) {
+        begin(findExisting());
+      } else {
+        context.listener.warned(
+            source.path() + ": skipped, because it would be taken for Skerry's own state");
+        finish();
+      }
+    });
   }
 
   private void begin(Optional<Entry> existing) throws IOException {
@@ -133,11 +132,8 @@ abstract class EntryCopy implements Runnable {
       return (source.isSymbolicLink() ? context.from : context.to)
           .resolve(link.path())
           .filter(found -> found.id().inode() == file.id().inode())
-          .filter(
-              found ->
-                  context.sameStore
-                      ? found.id().equals(file.id())
-                      : found.mtime().equals(file.mtime()))
+          .filter(found ->
+              context.sameStore ? found.id().equals(file.id()) : found.mtime().equals(file.mtime()))
           .isPresent();
     } catch (IOException e) {
       if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {

@@ -99,17 +99,15 @@ final class FileCopy extends EntryCopy {
     context.create(
         new Creation(target, first, EntryAttributes.ofMode(0), replace),
         result ->
-            attempt(
-                () -> {
-                  try {
-                    copied(result.get());
-                  } catch (IOException e) {
-                    context.report(e);
-                    context.reportLoss(
-                        target + ": cannot preserve the hard link to " + first.path());
-                    context.scheduler.submit(List.of(() -> attempt(this::copy)));
-                  }
-                }));
+            attempt(() -> {
+              try {
+                copied(result.get());
+              } catch (IOException e) {
+                context.report(e);
+                context.reportLoss(target + ": cannot preserve the hard link to " + first.path());
+                context.scheduler.submit(List.of(() -> attempt(this::copy)));
+              }
+            }));
   }
 
   /// @throws FileAlreadyExistsException if the target differs and must not be replaced
@@ -147,9 +145,8 @@ final class FileCopy extends EntryCopy {
       return Math.abs(stored.getEpochSecond() - time.getEpochSecond()) <= RESOLUTION_SECONDS;
     }
     return IntStream.of(100, 1_000, 10_000_000)
-        .anyMatch(
-            nanos ->
-                stored.equals(time.minusNanos(time.getLong(ChronoField.NANO_OF_SECOND) % nanos)));
+        .anyMatch(nanos ->
+            stored.equals(time.minusNanos(time.getLong(ChronoField.NANO_OF_SECOND) % nanos)));
   }
 
   private void copy() throws IOException {
@@ -224,12 +221,11 @@ final class FileCopy extends EntryCopy {
     context.create(
         new Creation(target, body, attributesFor(original), replace),
         result ->
-            attempt(
-                () -> {
-                  Entry copy = result.get();
-                  context.listener.advanced(bytes, true);
-                  copied(copy);
-                }));
+            attempt(() -> {
+              Entry copy = result.get();
+              context.listener.advanced(bytes, true);
+              copied(copy);
+            }));
   }
 
   private void copied(Entry copy) throws IOException {

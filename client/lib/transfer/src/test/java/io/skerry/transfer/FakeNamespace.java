@@ -143,13 +143,12 @@ public final class FakeNamespace {
     Map<String, String> contents = new TreeMap<>();
     nodes
         .subMap(directory + '/', directory + '0')
-        .forEach(
-            (path, node) -> {
-              String relative = path.substring(directory.length() + 1);
-              if (node.type == FileType.REGULAR && !relative.startsWith(".snapshots/")) {
-                contents.put(relative, node.text);
-              }
-            });
+        .forEach((path, node) -> {
+          String relative = path.substring(directory.length() + 1);
+          if (node.type == FileType.REGULAR && !relative.startsWith(".snapshots/")) {
+            contents.put(relative, node.text);
+          }
+        });
     return contents;
   }
 
@@ -160,15 +159,14 @@ public final class FakeNamespace {
             "n", name, clock, Instant.EPOCH, "admin", Optional.empty(), Optional.empty(), clock);
     snapshots.add(snapshot);
     Map.copyOf(nodes)
-        .forEach(
-            (path, it) -> {
-              if (!path.startsWith(SNAPSHOTS)) {
-                long inode = new InodeId(it.inode).inView(snapshots.size()).value();
-                nodes.put(
-                    snapshot.path() + path.substring("/n".length()),
-                    new Node(inode, it.type, it.mode, it.text, it.version, it.changed));
-              }
-            });
+        .forEach((path, it) -> {
+          if (!path.startsWith(SNAPSHOTS)) {
+            long inode = new InodeId(it.inode).inView(snapshots.size()).value();
+            nodes.put(
+                snapshot.path() + path.substring("/n".length()),
+                new Node(inode, it.type, it.mode, it.text, it.version, it.changed));
+          }
+        });
     return snapshot;
   }
 

@@ -108,10 +108,9 @@ final class TransferTest {
 
   private void interruptLargeCopy(ErrorCode code) throws IOException {
     from.put("/src", LARGE);
-    afterThreeWrites(
-        () -> {
-          throw SkerryException.of(code, "/dst");
-        });
+    afterThreeWrites(() -> {
+      throw SkerryException.of(code, "/dst");
+    });
     copy();
     assertEquals(Map.of(), to.files());
     assertEquals(1, failures.size());

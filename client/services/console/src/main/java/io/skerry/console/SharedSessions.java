@@ -107,11 +107,10 @@ final class SharedSessions implements Authenticator, AutoCloseable {
 
   @Override
   public void logOut(String token) throws IOException {
-    authenticate(
-        () -> {
-          gateway.signOut(token);
-          return token;
-        });
+    authenticate(() -> {
+      gateway.signOut(token);
+      return token;
+    });
     sessions.find(token).ifPresent(SharedSessions::discard);
   }
 

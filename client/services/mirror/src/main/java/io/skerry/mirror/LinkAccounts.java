@@ -210,10 +210,9 @@ final class LinkAccounts {
     return lines.stream()
         .filter(line -> line.matches("[gu]( -?[0-9]{1,10}){2}"))
         .map(line -> line.split(" ", -1))
-        .map(
-            it ->
-                new Translation(
-                    it[0].equals("g"), (int) Long.parseLong(it[1]), (int) Long.parseLong(it[2])))
+        .map(it ->
+            new Translation(
+                it[0].equals("g"), (int) Long.parseLong(it[1]), (int) Long.parseLong(it[2])))
         .collect(Collectors.toSet());
   }
 }

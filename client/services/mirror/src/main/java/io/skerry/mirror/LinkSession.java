@@ -158,11 +158,8 @@ final class LinkSession implements Closeable {
     return local
         .problem()
         .or(remote::problem)
-        .or(
-            () ->
-                Stream.of(error, relayError, access.failure())
-                    .filter(it -> !it.isEmpty())
-                    .findFirst())
+        .or(() ->
+            Stream.of(error, relayError, access.failure()).filter(it -> !it.isEmpty()).findFirst())
         .or(rounds.snapshots()::problem)
         .orElseGet(verifier::failure);
   }
@@ -418,11 +415,10 @@ final class LinkSession implements Closeable {
     if (step.action() == Action.LAST_ROUND
         && link.on(step.side().other()).refresh().role() == Role.REPLICA) {
       link.on(step.side())
-          .modify(
-              row ->
-                  MirrorPlanner.isFrozen(row, FreezeReason.SWITCHOVER)
-                      ? row.withRole(Role.PRIMARY, row.epoch())
-                      : row);
+          .modify(row ->
+              MirrorPlanner.isFrozen(row, FreezeReason.SWITCHOVER)
+                  ? row.withRole(Role.PRIMARY, row.epoch())
+                  : row);
     }
     for (Side side : Side.values()) {
       if (Requests.changesRoles(rows.on(side))) {

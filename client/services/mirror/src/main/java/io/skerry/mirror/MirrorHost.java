@@ -55,10 +55,8 @@ public final class MirrorHost {
     }
     try (Stream<Path> entries = Files.list(root)) {
       return entries
-          .filter(
-              path ->
-                  LinkDirectory.exists(path)
-                      || (Files.isDirectory(path) && !Files.isReadable(path)))
+          .filter(path ->
+              LinkDirectory.exists(path) || (Files.isDirectory(path) && !Files.isReadable(path)))
           .map(path -> String.valueOf(path.getFileName()))
           .filter(name -> only.isEmpty() || only.contains(name))
           .sorted()

@@ -110,19 +110,14 @@ public final class MirrorOperations {
   /// Changes the settings of both sides, and returns them with a new version.
   public Settings configure(UnaryOperator<Settings> change) throws IOException {
     MirrorLink changed =
-        side.modify(
-            row -> {
-              Settings next = change.apply(row.settings());
-              // Using the time lets the later command win even if the sides were out of step.
-              long version = Math.max(row.settings().version() + 1, System.currentTimeMillis());
-              return row.withSettings(
-                  new Settings(
-                      version,
-                      next.paused(),
-                      next.interval(),
-                      next.bytesPerSecond(),
-                      next.options()));
-            });
+        side.modify(row -> {
+          Settings next = change.apply(row.settings());
+          // Using the time lets the later command win even if the sides were out of step.
+          long version = Math.max(row.settings().version() + 1, System.currentTimeMillis());
+          return row.withSettings(
+              new Settings(
+                  version, next.paused(), next.interval(), next.bytesPerSecond(), next.options()));
+        });
     return changed.settings();
   }
 
@@ -195,15 +190,12 @@ public final class MirrorOperations {
           Optional.empty());
     }
     row =
-        side.modify(
-            current -> {
-              if (!force) {
-                requirePromotable(current);
-              }
-              return current.role() == Role.PROMOTING
-                  ? current
-                  : MirrorPlanner.failoverStep(current);
-            });
+        side.modify(current -> {
+          if (!force) {
+            requirePromotable(current);
+          }
+          return current.role() == Role.PROMOTING ? current : MirrorPlanner.failoverStep(current);
+        });
     if (row.role() == Role.PRIMARY) {
       return new Failover(true, row.epoch(), Optional.empty(), Optional.empty());
     }
@@ -212,9 +204,8 @@ public final class MirrorOperations {
     }
     Optional<String> safety = RecoveryPointRestore.run(side, force, progress);
     row =
-        side.modify(
-            current ->
-                current.role() == Role.PROMOTING ? MirrorPlanner.failoverStep(current) : current);
+        side.modify(current ->
+            current.role() == Role.PROMOTING ? MirrorPlanner.failoverStep(current) : current);
     return new Failover(
         true, row.epoch(), row.recoveryPoint().map(MirrorRecoveryPoint::sourceTime), safety);
   }
@@ -331,11 +322,9 @@ public final class MirrorOperations {
     }
     boolean equal =
         Requests.pending(row)
-            .filter(
-                it ->
-                    it.kind() == wanted.kind()
-                        && (it.kind() == Request.Kind.FAILBACK
-                            || it.result().equals(wanted.result())))
+            .filter(it ->
+                it.kind() == wanted.kind()
+                    && (it.kind() == Request.Kind.FAILBACK || it.result().equals(wanted.result())))
             .isPresent();
     return equal ? row : row.withRequest(wanted);
   }

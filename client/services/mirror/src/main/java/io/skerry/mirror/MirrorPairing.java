@@ -219,19 +219,17 @@ public final class MirrorPairing {
         .filter(it -> it.namespace().equals(namespace))
         .flatMap(it -> Stream.concat(Stream.of(known.site()), it.partners().stream()))
         .filter(site -> PairingIdentity.isLoopback(site.joinServers()))
-        .forEach(
-            site ->
-                warnings.add(
-                    ("clients on other machines cannot follow to %s, which has only loopback"
-                            + " addresses; start its servers with --host")
-                        .formatted(site.name())));
+        .forEach(site ->
+            warnings.add(
+                ("clients on other machines cannot follow to %s, which has only loopback"
+                        + " addresses; start its servers with --host")
+                    .formatted(site.name())));
     plan.replaced()
-        .ifPresent(
-            old ->
-                warnings.add(
-                    ("nothing freezes the replaced site %s any longer; if it returns, keep"
-                            + " it away from clients")
-                        .formatted(old.peer().siteName())));
+        .ifPresent(old ->
+            warnings.add(
+                ("nothing freezes the replaced site %s any longer; if it returns, keep"
+                        + " it away from clients")
+                    .formatted(old.peer().siteName())));
     return warnings;
   }
 

@@ -101,10 +101,8 @@ final class MirrorPlanner {
         .map(side -> update(side, rows.on(side).withSettings(rows.settings()), ""))
         .or(() -> rows.find(Role.PEER).map(this::withPeer))
         .or(() -> rows.find(Role.PRIMARY).map(this::withPrimary))
-        .or(
-            () ->
-                rows.find(row -> isFrozen(row, FreezeReason.RESTORED_REPLICA))
-                    .map(this::resumeReplica))
+        .or(() ->
+            rows.find(row -> isFrozen(row, FreezeReason.RESTORED_REPLICA)).map(this::resumeReplica))
         .or(() -> rows.find(Role.REPLICA).map(this::withoutPrimary))
         .orElseGet(this::noPrimary);
   }

@@ -56,10 +56,8 @@ public final class MirrorService implements Closeable {
   /// @throws IOException if the directory is damaged, or another service holds it
   public static MirrorService open(Path linkDirectory, Consumer<String> log) throws IOException {
     return tryOpen(linkDirectory, log)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "another process is already running the mirror in " + linkDirectory));
+        .orElseThrow(() ->
+            new IOException("another process is already running the mirror in " + linkDirectory));
   }
 
   static Optional<MirrorService> tryOpen(Path path, Consumer<String> log) throws IOException {
@@ -144,16 +142,15 @@ public final class MirrorService implements Closeable {
 
   private <T> T inSession(long delayMillis, SessionCall<T> call) throws IOException {
     try {
-      return caller.cancellable(
-          () -> {
-            try {
-              Thread.sleep(delayMillis);
-              return connect(LinkDirectory.read(directory.path()), call);
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-              throw new InterruptedIOException("the mirror service was interrupted");
-            }
-          });
+      return caller.cancellable(() -> {
+        try {
+          Thread.sleep(delayMillis);
+          return connect(LinkDirectory.read(directory.path()), call);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("the mirror service was interrupted");
+        }
+      });
     } catch (CancellationException e) {
       throw new IOException(
           "mirror %s was %s"

@@ -99,9 +99,8 @@ final class RecoveryPoints {
           link.on(replica)
               .row()
               .recoveryPoint()
-              .orElseThrow(
-                  () ->
-                      new IOException("the initial copy is not complete; see skerry mirror status"))
+              .orElseThrow(() ->
+                  new IOException("the initial copy is not complete; see skerry mirror status"))
               .snapshot();
       pinned = Set.of(name);
       return name;

@@ -116,15 +116,14 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
             || (old.role() == Role.PROMOTING && changed.role() == Role.PRIMARY);
     return put(side, with(changed, promoted, point(side)), tree(side))
         .run(
-            running.map(
-                it -> {
-                  Set<Side> fenced = new HashSet<>(it.fenced);
-                  if (changed.role() == Role.PROMOTING) {
-                    fenced.add(side);
-                  }
-                  return new Running(
-                      it.step, it.phase, it.snapshot, it.stale || it.step.side() == side, fenced);
-                }));
+            running.map(it -> {
+              Set<Side> fenced = new HashSet<>(it.fenced);
+              if (changed.role() == Role.PROMOTING) {
+                fenced.add(side);
+              }
+              return new Running(
+                  it.step, it.phase, it.snapshot, it.stale || it.step.side() == side, fenced);
+            }));
   }
 
   LinkModel request(Side side, Request.Kind kind, String argument) {

@@ -56,10 +56,9 @@ final class RoleChangesTest {
     assertThrows(
         IOException.class,
         () ->
-            switchOver(
-                _ -> {
-                  throw new IOException("unreachable");
-                }));
+            switchOver(_ -> {
+              throw new IOException("unreachable");
+            }));
 
     assertEquals(Role.PRIMARY, old.row.role());
   }

@@ -75,12 +75,11 @@ final class ServerJava {
         .filter(ServerJava::isSuitable)
         .map(it -> it.resolve("bin/java").toAbsolutePath())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "The Skerry test server needs JDK 25, but none was found in JAVA_HOME, the"
-                        + " PATH, ~/.m2/toolchains.xml or the usual directories. "
-                        + REMEDY));
+        .orElseThrow(() ->
+            new IOException(
+                "The Skerry test server needs JDK 25, but none was found in JAVA_HOME, the"
+                    + " PATH, ~/.m2/toolchains.xml or the usual directories. "
+                    + REMEDY));
   }
 
   private static List<Path> installations(Path parent) {

@@ -148,35 +148,33 @@ public final class SkerryServer implements AutoCloseable {
   /// Creates an empty directory of [#USER] in `/demo`, with mode 0755, and returns its path.
   public String newDirectory() {
     String path = "/demo/" + newName();
-    return unchecked(
-        () -> {
-          try (Skerry client = connect(USER)) {
-            client.files().createDirectories(path, 0755);
-            return path;
-          }
-        });
+    return unchecked(() -> {
+      try (Skerry client = connect(USER)) {
+        client.files().createDirectories(path, 0755);
+        return path;
+      }
+    });
   }
 
   /// Creates an empty bucket and an S3 key, both of [#USER].
   public S3Endpoint newBucket() {
     String directory = newDirectory();
     String bucket = newName();
-    return unchecked(
-        () -> {
-          try (Skerry client = connect(USER)) {
-            NewS3Key key =
-                client.cluster().credentials().createS3Key("", "", Duration.ZERO, TokenScope.FULL);
-            String uri = key.endpoint().orElseThrow(() -> process.failure("has no S3 gateway"));
-            client.files().createSymbolicLink("/" + Gateway.NAMESPACE + "/" + bucket, directory);
-            return new S3Endpoint(
-                URI.create(uri),
-                "us-east-1",
-                key.accessKeyId(),
-                key.secretAccessKey(),
-                bucket,
-                directory);
-          }
-        });
+    return unchecked(() -> {
+      try (Skerry client = connect(USER)) {
+        NewS3Key key =
+            client.cluster().credentials().createS3Key("", "", Duration.ZERO, TokenScope.FULL);
+        String uri = key.endpoint().orElseThrow(() -> process.failure("has no S3 gateway"));
+        client.files().createSymbolicLink("/" + Gateway.NAMESPACE + "/" + bucket, directory);
+        return new S3Endpoint(
+            URI.create(uri),
+            "us-east-1",
+            key.accessKeyId(),
+            key.secretAccessKey(),
+            bucket,
+            directory);
+      }
+    });
   }
 
   /// Stops the server and deletes its data. Has no effect on the shared server.

@@ -89,11 +89,10 @@ final class ApiJar {
       type.getInterfaces().forEach(it -> check.accept(" " + it.getFullyQualifiedName(), it));
       type.getFields().forEach(it -> check.accept("#" + it.getName(), it));
       Stream.<JApiBehavior>concat(type.getConstructors().stream(), type.getMethods().stream())
-          .forEach(
-              method -> {
-                check.accept("#" + method.getName(), method);
-                method.getParameters().forEach(it -> check.accept("#" + method.getName(), it));
-              });
+          .forEach(method -> {
+            check.accept("#" + method.getName(), method);
+            method.getParameters().forEach(it -> check.accept("#" + method.getName(), it));
+          });
       type.getMethods().forEach(it -> check.accept("#" + it.getName(), it.getReturnType()));
     }
     return changes;

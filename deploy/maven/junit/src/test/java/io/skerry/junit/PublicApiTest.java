@@ -45,9 +45,8 @@ final class PublicApiTest {
     Set<String> used =
         new ClassFileImporter()
             .importPackages("io.skerry.sync", "io.skerry.transfer").stream()
-                .filter(
-                    it ->
-                        !it.getSource().orElseThrow().getUri().toString().contains("test-classes"))
+                .filter(it ->
+                    !it.getSource().orElseThrow().getUri().toString().contains("test-classes"))
                 .flatMap(it -> it.getDirectDependenciesFromSelf().stream())
                 .map(it -> it.getTargetClass().getBaseComponentType().getPackageName())
                 .filter(it -> it.matches("io\\.skerry\\.(client|proto|transport).*"))

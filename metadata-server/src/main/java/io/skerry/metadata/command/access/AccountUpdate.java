@@ -103,16 +103,15 @@ public final class AccountUpdate {
   void setPrimaryGroup(int gid) {
     user()
         .filter(it -> !home && it.gid() != gid && index.group(it.gid()).isEmpty())
-        .map(
-            it ->
-                new User(
-                    it.name(),
-                    it.uid(),
-                    gid,
-                    it.groups(),
-                    it.revokedAtMillis(),
-                    it.impersonatedUids(),
-                    false))
+        .map(it ->
+            new User(
+                it.name(),
+                it.uid(),
+                gid,
+                it.groups(),
+                it.revokedAtMillis(),
+                it.impersonatedUids(),
+                false))
         .ifPresent(this::put);
   }
 
@@ -261,13 +260,11 @@ public final class AccountUpdate {
     put(user.withGroups(gids));
     // The provider's next response recomputes the groups from the manual ones and the mapping.
     ProviderAccounts.of(state, user.name())
-        .map(
-            row ->
-                row.withManualGroups(
-                    gids.stream()
-                        .filter(
-                            it -> row.manualGroups().contains(it) || !user.groups().contains(it))
-                        .toList()))
+        .map(row ->
+            row.withManualGroups(
+                gids.stream()
+                    .filter(it -> row.manualGroups().contains(it) || !user.groups().contains(it))
+                    .toList()))
         .ifPresent(state::put);
   }
 
@@ -298,9 +295,8 @@ public final class AccountUpdate {
   /// Returns whether changing the ranges from `outer` to `inner` only narrows them.
   public static boolean covers(List<IdRange> outer, List<IdRange> inner) {
     return inner.stream()
-        .allMatch(
-            it ->
-                outer.stream()
-                    .anyMatch(range -> range.contains(it.first()) && range.contains(it.last())));
+        .allMatch(it ->
+            outer.stream()
+                .anyMatch(range -> range.contains(it.first()) && range.contains(it.last())));
   }
 }

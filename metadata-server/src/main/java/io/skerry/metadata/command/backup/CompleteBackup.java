@@ -30,10 +30,9 @@ public record CompleteBackup(Caller caller, long id, long untilMillis) implement
         state
             .get(Backup.key(id))
             .filter(it -> it.store() == 0)
-            .orElseThrow(
-                () ->
-                    notFound(
-                        "Backup " + id + " was released before it completed; create a new backup"));
+            .orElseThrow(() ->
+                notFound(
+                    "Backup " + id + " was released before it completed; create a new backup"));
     complete(state, backup, untilMillis);
     return Outcome.done(id);
   }

@@ -107,21 +107,19 @@ final class NamespaceUsage {
     Holes holes = new Holes();
     overlay
         .changed(Table.EXTENT)
-        .forEach(
-            (key, row) -> {
-              Optional<Extent> current = row.map(Extent.class::cast);
-              Optional<Extent> previous = before.get((RowKey<Extent>) key);
-              current.ifPresent(extent -> add(bytes, holes, extent, 1));
-              previous.ifPresent(extent -> add(bytes, holes, extent, -1));
-              fragmentation.recordChange(previous, current);
-            });
-    holes.apply(overlay, before);
-    bytes.forEach(
-        (namespace, delta) -> {
-          if (delta != 0) {
-            overlay.add(Counter.Kind.BYTES_LIVE, namespace, delta);
-          }
+        .forEach((key, row) -> {
+          Optional<Extent> current = row.map(Extent.class::cast);
+          Optional<Extent> previous = before.get((RowKey<Extent>) key);
+          current.ifPresent(extent -> add(bytes, holes, extent, 1));
+          previous.ifPresent(extent -> add(bytes, holes, extent, -1));
+          fragmentation.recordChange(previous, current);
         });
+    holes.apply(overlay, before);
+    bytes.forEach((namespace, delta) -> {
+      if (delta != 0) {
+        overlay.add(Counter.Kind.BYTES_LIVE, namespace, delta);
+      }
+    });
   }
 
   private static void add(Map<Integer, Long> bytes, Holes holes, Extent extent, int sign) {

@@ -49,10 +49,9 @@ final class SaveTracker {
         overlay.put(written);
         previous
             .filter(old -> old.links() > 0 && file.links() > 0 && startsSave(writer, old, written))
-            .ifPresent(
-                old ->
-                    new VersionRecorder(overlay, old.namespace(), write.nanos())
-                        .keep(old, VersionName.of(old)));
+            .ifPresent(old ->
+                new VersionRecorder(overlay, old.namespace(), write.nanos())
+                    .keep(old, VersionName.of(old)));
       }
     }
   }

@@ -25,11 +25,10 @@ record StagedFileEviction(long nowNanos, StagedInode victim) implements Command 
         .filter(row -> !rejected.keys().contains(row.inodeKey()))
         .map(row -> rejected.get(row.key()).orElse(row)) // the command may supersede it
         .filter(row -> row.superseded() || StagedFiles.isAbandoned(before, row))
-        .filter(
-            row ->
-                !directoryQuota
-                    || DirectoryUsage.isChargedToExceeded(
-                        before.get(row.inodeKey()).orElseThrow(), rejected, before))
+        .filter(row ->
+            !directoryQuota
+                || DirectoryUsage.isChargedToExceeded(
+                    before.get(row.inodeKey()).orElseThrow(), rejected, before))
         .findFirst()
         .map(row -> new StagedFileEviction(latest.get().times().ctimeNanos(), row));
   }

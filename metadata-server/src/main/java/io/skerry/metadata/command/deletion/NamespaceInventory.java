@@ -60,10 +60,9 @@ public record NamespaceInventory(
     snapshots.stream()
         .filter(Snapshot::isLocked)
         .max(Comparator.comparingLong(Snapshot::lockedUntilMillis))
-        .map(
-            it ->
-                "snapshot \"%s\" is locked until %s"
-                    .formatted(it.name(), Instant.ofEpochMilli(it.lockedUntilMillis())))
+        .map(it ->
+            "snapshot \"%s\" is locked until %s"
+                .formatted(it.name(), Instant.ofEpochMilli(it.lockedUntilMillis())))
         .ifPresent(found::add);
     return List.copyOf(found);
   }

@@ -17,10 +17,9 @@ public record ExpireUpload(long nowNanos, boolean trusted, RowKey<MultipartUploa
   public Outcome execute(Overlay state) {
     state
         .get(key)
-        .filter(
-            row ->
-                MultipartUploads.isExpired(
-                    row, trusted ? OptionalLong.of(nowNanos) : OptionalLong.empty()))
+        .filter(row ->
+            MultipartUploads.isExpired(
+                row, trusted ? OptionalLong.of(nowNanos) : OptionalLong.empty()))
         .ifPresent(row -> MultipartUploads.discard(state, row, nowNanos));
     return Outcome.done();
   }

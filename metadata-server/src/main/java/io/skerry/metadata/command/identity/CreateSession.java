@@ -28,11 +28,9 @@ public record CreateSession(byte[] tokenHash, String hash, long nowMillis, Strin
         state
             .get(Token.key(tokenHash))
             .filter(it -> it.role().isUser() && it.isRedeemableBy(applicant, nowMillis))
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        ErrorCode.TOKEN_REFUSED,
-                        "This sign-in link has expired or was already used"));
+            .orElseThrow(() ->
+                new RejectedException(
+                    ErrorCode.TOKEN_REFUSED, "This sign-in link has expired or was already used"));
     if (token.use().isPresent()) {
       return Outcome.done();
     }

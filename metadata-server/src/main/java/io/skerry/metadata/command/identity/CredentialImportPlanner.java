@@ -167,9 +167,8 @@ public final class CredentialImportPlanner {
     Optional<ImportedProviderAccount> next =
         holder
             .provider()
-            .map(
-                it ->
-                    new ImportedProviderAccount(user.name(), it.person(), it.standing(), sources));
+            .map(it ->
+                new ImportedProviderAccount(user.name(), it.person(), it.standing(), sources));
     if (!next.equals(known)
         || known.flatMap(it -> ImportCredentials.unrenewedLease(state, it)).isPresent()) {
       steps.add(new ImportCredentials.Standing(user.name(), next));

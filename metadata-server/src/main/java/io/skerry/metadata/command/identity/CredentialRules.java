@@ -107,11 +107,9 @@ public final class CredentialRules {
     List<Credential> lasting =
         revoked.stream()
             .filter(it -> it.role().isUser())
-            .filter(
-                it ->
-                    !it.origin().equals(CredentialOrigin.LOCAL)
-                        || (it.kind() != CredentialKind.TOKEN
-                            && it.kind() != CredentialKind.SESSION))
+            .filter(it ->
+                !it.origin().equals(CredentialOrigin.LOCAL)
+                    || (it.kind() != CredentialKind.TOKEN && it.kind() != CredentialKind.SESSION))
             .toList();
     if (!lasting.isEmpty()) {
       state.put(history(state, user).with(lasting, nowMillis));

@@ -77,10 +77,9 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
     Credential offered = step.credential();
     if (state
             .get(User.key(offered.name()))
-            .filter(
-                it ->
-                    it.uid() == step.user().uid()
-                        && it.revokedAtMillis() == step.user().revokedAtMillis())
+            .filter(it ->
+                it.uid() == step.user().uid()
+                    && it.revokedAtMillis() == step.user().revokedAtMillis())
             .isEmpty()
         || CredentialRules.history(state, offered.name()).ids().contains(offered.id())) {
       return;

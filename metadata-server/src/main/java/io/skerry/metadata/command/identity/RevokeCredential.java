@@ -70,10 +70,9 @@ public record RevokeCredential(
     Credential credential =
         target
             .flatMap(state::get)
-            .orElseThrow(
-                () ->
-                    RejectedException.notFound(
-                        "No credential of this kind that you may revoke has this ID"));
+            .orElseThrow(() ->
+                RejectedException.notFound(
+                    "No credential of this kind that you may revoke has this ID"));
     if (!caller.principal().equals(credential.role().label() + '/' + credential.name())
         && !(credential.kind() == CredentialKind.LINK
             && Permissions.ownsLinksOf(caller, CredentialRules.namespaceOf(state, credential)))) {

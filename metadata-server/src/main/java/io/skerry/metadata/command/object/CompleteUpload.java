@@ -119,10 +119,9 @@ public record CompleteUpload(
               .get(UploadPart.key(target.namespace(), upload, part.getKey()))
               .flatMap(it -> state.get(it.inodeKey()))
               .filter(it -> ObjectStatus.etag(it).equals(part.getValue()))
-              .orElseThrow(
-                  () ->
-                      RejectedException.invalid(
-                          "Part " + part.getKey() + " is missing or has another ETag"));
+              .orElseThrow(() ->
+                  RejectedException.invalid(
+                      "Part " + part.getKey() + " is missing or has another ETag"));
       String checksum = withChecksums ? file.object().checksum() : "";
       boolean same =
           !runs.isEmpty()

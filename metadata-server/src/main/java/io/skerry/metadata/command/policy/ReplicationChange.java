@@ -167,11 +167,10 @@ final class ReplicationChange {
     return namespaces.stream().allMatch(it -> isSamePlacement(it.policy(), before))
         && state.scanAll(Namespace.all()).stream()
             .filter(other -> !namespaces.contains(other))
-            .noneMatch(
-                other ->
-                    other.isRelocating()
-                        || mayUse(other.policy(), before)
-                        || isSamePlacement(other.policy(), after));
+            .noneMatch(other ->
+                other.isRelocating()
+                    || mayUse(other.policy(), before)
+                    || isSamePlacement(other.policy(), after));
   }
 
   /// A namespace writes to larger placement groups until its own exist; see `Placement`.

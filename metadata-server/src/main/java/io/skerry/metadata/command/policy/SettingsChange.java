@@ -81,10 +81,9 @@ final class SettingsChange {
             .policy()
             .erasureRule()
             .map(Namespace.ErasureRule::scheme)
-            .filter(
-                it ->
-                    changes.contains(NamespaceSetting.ERASURE_CODING)
-                        && !scheme.equals(Optional.of(it)));
+            .filter(it ->
+                changes.contains(NamespaceSetting.ERASURE_CODING)
+                    && !scheme.equals(Optional.of(it)));
     state.put(former.map(updated::withFormerScheme).orElse(updated));
   }
 

@@ -186,11 +186,8 @@ public final class ChunkRelocation {
 
   private Optional<Secondary> target(Chunk row) {
     return row.secondaries().stream()
-        .filter(
-            it ->
-                misplaced
-                    && row.shardSet().isEmpty()
-                    && Relocations.suits(group(it.pg()), namespace))
+        .filter(it ->
+            misplaced && row.shardSet().isEmpty() && Relocations.suits(group(it.pg()), namespace))
         .findFirst();
   }
 

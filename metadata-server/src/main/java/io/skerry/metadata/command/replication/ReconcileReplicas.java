@@ -70,10 +70,8 @@ public record ReconcileReplicas(
     if (chunk.isIn(pg)) {
       return state
           .get(PlacementGroup.key(pg))
-          .filter(
-              group ->
-                  group.member(node).isEmpty()
-                      && SweepStep.hasEnoughReplicas(state, group, chunk.id()))
+          .filter(group ->
+              group.member(node).isEmpty() && SweepStep.hasEnoughReplicas(state, group, chunk.id()))
           .isPresent();
     }
     // After a restore, the operator may still switch to an earlier backup that needs the replicas.

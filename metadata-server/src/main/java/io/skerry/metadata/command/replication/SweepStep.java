@@ -82,11 +82,10 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     Map<Integer, Long> byNode = new TreeMap<>();
     return state.scanAll(Sweep.all()).stream()
         .filter(it -> state.backlog(it.node(), it.pg()).missing() >= perGroup)
-        .filter(
-            it ->
-                byNode.computeIfAbsent(
-                        it.node(), node -> state.countTasks(node, MemberBacklog::missing))
-                    >= maxMissingReplicas)
+        .filter(it ->
+            byNode.computeIfAbsent(
+                    it.node(), node -> state.countTasks(node, MemberBacklog::missing))
+                >= maxMissingReplicas)
         .map(Sweep::key)
         .toList();
   }

@@ -52,17 +52,14 @@ public record SnapshotCopies(Overlay state, Mirror link, long nowNanos) {
         .takeWhile(it -> !it.name().value().equals(point))
         .filter(it -> matches(original, it) && !it.links().contains(link.id()))
         .filter(it -> it.schedule().isEmpty() || schedule(it.schedule()).isPresent())
-        .forEach(
-            it -> {
-              // Links that have been deleted are forgotten.
-              Stream<String> links = state.mirrors(link.namespace()).stream().map(Mirror::id);
-              RestorePoints.update(
-                  state,
-                  it.withLinks(
-                      links
-                          .filter(id -> id.equals(link.id()) || it.links().contains(id))
-                          .toList()));
-            });
+        .forEach(it -> {
+          // Links that have been deleted are forgotten.
+          Stream<String> links = state.mirrors(link.namespace()).stream().map(Mirror::id);
+          RestorePoints.update(
+              state,
+              it.withLinks(
+                  links.filter(id -> id.equals(link.id()) || it.links().contains(id)).toList()));
+        });
   }
 
   /// Deletes, renames and locks the copies to match the primary's snapshots.

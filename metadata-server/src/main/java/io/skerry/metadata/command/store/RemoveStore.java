@@ -45,11 +45,9 @@ public record RemoveStore(Caller caller, String name) implements ClientCommand {
         state.scanAll(ExternalStore.all()).stream()
             .filter(it -> !it.removed() && it.name().equals(name))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        ErrorCode.NOT_FOUND,
-                        "no such store: " + name + "; see: skerry store list"));
+            .orElseThrow(() ->
+                new RejectedException(
+                    ErrorCode.NOT_FOUND, "no such store: " + name + "; see: skerry store list"));
     List<String> uses = uses(state, store.id());
     if (!uses.isEmpty()) {
       throw invalid("store " + name + " is in use: " + String.join("; ", uses));

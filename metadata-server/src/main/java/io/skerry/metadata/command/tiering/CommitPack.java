@@ -38,9 +38,8 @@ public record CommitPack(long nowMillis, ChunkId pack, Pack.Content content, Lis
       PackRange range = new PackRange(row.store(), pack, entry.offset(), entry.length());
       state
           .get(Chunk.key(entry.chunk()))
-          .ifPresent(
-              chunk ->
-                  StoredCopies.update(state, chunk, chunk.withCopy(new StoredCopy(range, false))));
+          .ifPresent(chunk ->
+              StoredCopies.update(state, chunk, chunk.withCopy(new StoredCopy(range, false))));
     }
     return Outcome.done();
   }

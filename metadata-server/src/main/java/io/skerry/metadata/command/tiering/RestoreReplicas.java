@@ -43,10 +43,9 @@ public record RestoreReplicas(long nowMillis, int namespace, List<ChunkId> chunk
   public static List<PlacementGroup> candidates(ClusterMap map, Namespace.Policy policy) {
     List<Integer> excluded = BackgroundWriteHeadroom.excludedNodes(map);
     return Placement.candidates(map, policy, excluded).stream()
-        .filter(
-            group ->
-                group.writers().stream().filter(node -> !excluded.contains(node)).count()
-                    >= policy.minReplicas())
+        .filter(group ->
+            group.writers().stream().filter(node -> !excluded.contains(node)).count()
+                >= policy.minReplicas())
         .toList();
   }
 

@@ -130,13 +130,12 @@ public final class AntiEntropy implements AutoCloseable {
     compared += verifier.compared() - before;
     verifier
         .takeViolation()
-        .ifPresent(
-            reason ->
-                LOG.atError()
-                    .addKeyValue("group", group())
-                    .addKeyValue("node", node)
-                    .addKeyValue("reason", reason)
-                    .log("invalid digest response"));
+        .ifPresent(reason ->
+            LOG.atError()
+                .addKeyValue("group", group())
+                .addKeyValue("node", node)
+                .addKeyValue("reason", reason)
+                .log("invalid digest response"));
   }
 
   /// Updates the index, continues building it, and proposes repairs for the differences found.
@@ -286,12 +285,11 @@ public final class AntiEntropy implements AutoCloseable {
     List<RowKey<Inconsistency>> resolved = new ArrayList<>();
     List<Inconsistency> rows = current.rows().scan(Inconsistency.all(), MAX_RECORDED_ROWS);
     Set<Integer> recorded = rows.stream().map(Inconsistency::node).collect(Collectors.toSet());
-    verifiers.forEach(
-        (node, verifier) -> {
-          if (recorded.contains(node) || verifier.hasFindings()) {
-            verifier.collectUpdates(current, clock.millis(), found, resolved);
-          }
-        });
+    verifiers.forEach((node, verifier) -> {
+      if (recorded.contains(node) || verifier.hasFindings()) {
+        verifier.collectUpdates(current, clock.millis(), found, resolved);
+      }
+    });
     for (Inconsistency row : rows) {
       if (NodeVerifier.isObsolete(current, row, Optional.ofNullable(verifiers.get(row.node())))) {
         resolved.add(row.key());

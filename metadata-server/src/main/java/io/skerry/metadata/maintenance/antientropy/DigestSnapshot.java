@@ -38,10 +38,9 @@ public record DigestSnapshot(
   /// Returns new "unverified" rows for all full members. Existing rows are left unchanged.
   public List<Inconsistency> unverified(long nowMillis, int max) {
     return memberships.all().stream()
-        .flatMap(
-            group ->
-                group.fullNodes().stream()
-                    .map(node -> Inconsistency.unverified(group.id(), node, nowMillis)))
+        .flatMap(group ->
+            group.fullNodes().stream()
+                .map(node -> Inconsistency.unverified(group.id(), node, nowMillis)))
         .filter(row -> rows.get(row.key()).isEmpty())
         .limit(max)
         .toList();

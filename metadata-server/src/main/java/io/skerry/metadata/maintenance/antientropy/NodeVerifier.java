@@ -88,14 +88,13 @@ public final class NodeVerifier {
   /// @return the differences found; the caller must propose their repair
   public List<ChunkDifference> evaluate(DigestSnapshot snapshot, long nowNanos) {
     List<ChunkDifference> differences = new ArrayList<>();
-    pending.removeIf(
-        entry -> {
-          boolean ready = entry.index() <= snapshot.index();
-          if (ready) {
-            evaluate(snapshot, entry.response(), nowNanos).ifPresent(differences::add);
-          }
-          return ready;
-        });
+    pending.removeIf(entry -> {
+      boolean ready = entry.index() <= snapshot.index();
+      if (ready) {
+        evaluate(snapshot, entry.response(), nowNanos).ifPresent(differences::add);
+      }
+      return ready;
+    });
     return differences;
   }
 
@@ -214,11 +213,10 @@ public final class NodeVerifier {
 
   private void add(
       ReplicaSyncState syncState, Optional<DigestProbe> probe, List<DigestProbe> probes) {
-    probe.ifPresent(
-        it -> {
-          outstanding.put(it.id(), syncState);
-          probes.add(it);
-        });
+    probe.ifPresent(it -> {
+      outstanding.put(it.id(), syncState);
+      probes.add(it);
+    });
   }
 
   /// Called after the repair of a difference has been committed.

@@ -105,10 +105,9 @@ final class ReplicaSyncState {
         ExpectedChunks.forAllIds(snapshot, node, pg, retained, maxExcluded);
     outstanding =
         expected.map(it -> new OutstandingProbe(probeId, it, isRepairing(snapshot, maxExcluded)));
-    return expected.map(
-        it ->
-            new DigestProbe(
-                probeId, pg, DigestProbe.FIRST, snapshot.bound(), true, false, it.excluded()));
+    return expected.map(it ->
+        new DigestProbe(
+            probeId, pg, DigestProbe.FIRST, snapshot.bound(), true, false, it.excluded()));
   }
 
   private boolean isRepairing(DigestSnapshot snapshot, int maxMissingReplicas) {
@@ -221,10 +220,8 @@ final class ReplicaSyncState {
               .isPresent();
       boolean onlyForBackups =
           chunk
-              .map(
-                  row ->
-                      !row.isIn(pg)
-                          && (row.isInline() || ErasureCodedChunks.hasBackupReplicas(row)))
+              .map(row ->
+                  !row.isIn(pg) && (row.isInline() || ErasureCodedChunks.hasBackupReplicas(row)))
               .orElse(true);
       boolean older =
           onlyForBackups

@@ -59,21 +59,20 @@ public final class CompactionScheduler {
   /// Leases the next due candidate to the caller.
   public synchronized Optional<CompactionCandidate> take(StateReader state, long nowMillis) {
     Optional<CompactionCandidate> candidate = find(state, nowMillis);
-    candidate.ifPresent(
-        chosen -> {
-          if (cursor.filter(key -> chosen.key().compareTo(key) <= 0).isPresent()) {
-            round.endRound();
-          }
-          cursor = round.step() ? Optional.empty() : Optional.of(chosen.key());
-          if (leases.size() >= MAX_TRACKED) {
-            leases.values().removeIf(lease -> lease.untilMillis() <= nowMillis);
-          }
-          Lease previous = leases.getOrDefault(chosen.key(), new Lease(0, 0, 0));
-          long millis = LEASE.toMillis() << Math.min(MAX_DOUBLINGS, previous.abandoned());
-          leases.put(
-              chosen.key(),
-              new Lease(nowMillis + millis, previous.conflictCount(), previous.abandoned() + 1));
-        });
+    candidate.ifPresent(chosen -> {
+      if (cursor.filter(key -> chosen.key().compareTo(key) <= 0).isPresent()) {
+        round.endRound();
+      }
+      cursor = round.step() ? Optional.empty() : Optional.of(chosen.key());
+      if (leases.size() >= MAX_TRACKED) {
+        leases.values().removeIf(lease -> lease.untilMillis() <= nowMillis);
+      }
+      Lease previous = leases.getOrDefault(chosen.key(), new Lease(0, 0, 0));
+      long millis = LEASE.toMillis() << Math.min(MAX_DOUBLINGS, previous.abandoned());
+      leases.put(
+          chosen.key(),
+          new Lease(nowMillis + millis, previous.conflictCount(), previous.abandoned() + 1));
+    });
     return candidate;
   }
 

@@ -78,9 +78,8 @@ public final class StripeMonitor {
     return Stream.concat(
             Stripes.of(snapshot.placementGroups()).stream(),
             replicated.stream().filter(_ -> settled).map(List::of))
-        .filter(
-            stripe ->
-                stripe.stream().allMatch(group -> group.closed() && repairState.isImported(group)))
+        .filter(stripe ->
+            stripe.stream().allMatch(group -> group.closed() && repairState.isImported(group)))
         .toList();
   }
 

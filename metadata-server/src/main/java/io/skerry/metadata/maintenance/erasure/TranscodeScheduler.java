@@ -117,10 +117,9 @@ public final class TranscodeScheduler {
   private static boolean isWritable(StateReader state, Extent extent) {
     return state
         .get(Inode.key(extent.namespace(), extent.inode()))
-        .filter(
-            file ->
-                file.isAccessibleById()
-                    && !FileKeys.isDestroyed(state, file.namespace(), file.fileKey()))
+        .filter(file ->
+            file.isAccessibleById()
+                && !FileKeys.isDestroyed(state, file.namespace(), file.fileKey()))
         .isPresent();
   }
 

@@ -79,9 +79,8 @@ public record CaRotationProgress(
     Stream<String> accounts =
         Stream.concat(rows.users().stream(), rows.mirrorIdentities().stream())
             .filter(user -> roles(user).anyMatch(role -> isAdmitted(role, user.name())))
-            .filter(
-                user ->
-                    roles(user).noneMatch(role -> moved.contains(role.label() + '/' + user.name())))
+            .filter(user ->
+                roles(user).noneMatch(role -> moved.contains(role.label() + '/' + user.name())))
             .map(User::name);
     return Stream.concat(accounts, gateways).toList();
   }

@@ -237,13 +237,12 @@ final class NamespaceRelocation {
     boolean usable = nowMillis - suitedSinceMillis.orElseThrow() < SPARE_CHUNK_MILLIS;
     return RepairState.rows(state, Allocation.all(), Allocation::key)
         .filter(it -> it.namespace() == namespace.id() && isUnsuitable(state, it.pg()))
-        .anyMatch(
-            it ->
-                usable
-                    || state
-                        .get(Session.key(it.session()))
-                        .filter(session -> session.blockedGroups().contains(it.pg()))
-                        .isPresent());
+        .anyMatch(it ->
+            usable
+                || state
+                    .get(Session.key(it.session()))
+                    .filter(session -> session.blockedGroups().contains(it.pg()))
+                    .isPresent());
   }
 
   private boolean hasPacks(StateReader state, List<Integer> stores) {
@@ -257,24 +256,19 @@ final class NamespaceRelocation {
   private Stream<PendingDeletion> deletions(StateReader state) {
     return state.scanAll(MemberBacklog.all()).stream()
         .filter(it -> it.deletions() > 0 && isUnsuitable(state, it.pg()))
-        .filter(
-            it ->
-                state
-                    .get(Node.key(it.node()))
-                    .filter(
-                        node ->
-                            node.up() || !namespace.policy().sites().allows(node.location().site()))
-                    .isPresent())
-        .flatMap(
-            it ->
-                RepairState.rows(
-                    state, PendingDeletion.of(it.node(), it.pg()), PendingDeletion::key))
-        .filter(
-            it ->
-                state
-                    .get(Chunk.key(it.chunk()))
-                    .filter(chunk -> chunk.namespace() != namespace.id())
-                    .isEmpty());
+        .filter(it ->
+            state
+                .get(Node.key(it.node()))
+                .filter(
+                    node -> node.up() || !namespace.policy().sites().allows(node.location().site()))
+                .isPresent())
+        .flatMap(it ->
+            RepairState.rows(state, PendingDeletion.of(it.node(), it.pg()), PendingDeletion::key))
+        .filter(it ->
+            state
+                .get(Chunk.key(it.chunk()))
+                .filter(chunk -> chunk.namespace() != namespace.id())
+                .isEmpty());
   }
 
   private boolean isUnsuitable(StateReader state, int pg) {

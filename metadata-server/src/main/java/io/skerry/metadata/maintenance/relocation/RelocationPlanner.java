@@ -81,11 +81,10 @@ public final class RelocationPlanner {
       var _ = search.step(state, chunk -> admit(state, chunk, nowMillis));
     }
     List<Command> commands = new ArrayList<>();
-    due.forEach(
-        (namespace, chunks) ->
-            chunks.stream()
-                .gather(Gatherers.windowFixed(RelocateChunks.MAX_CHUNKS))
-                .forEach(batch -> commands.add(new RelocateChunks(nowMillis, namespace, batch))));
+    due.forEach((namespace, chunks) ->
+        chunks.stream()
+            .gather(Gatherers.windowFixed(RelocateChunks.MAX_CHUNKS))
+            .forEach(batch -> commands.add(new RelocateChunks(nowMillis, namespace, batch))));
     relocations.values().forEach(it -> commands.addAll(it.report(state, stores, nowMillis)));
     relocations.values().removeIf(NamespaceRelocation::isFinished);
     return commands;

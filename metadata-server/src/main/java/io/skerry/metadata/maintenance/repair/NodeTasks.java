@@ -276,20 +276,18 @@ public final class NodeTasks {
     return state
         .get(Chunk.key(id))
         .filter(chunk -> state.get(MissingReplica.key(node, chunk.pg(), id)).isEmpty())
-        .flatMap(
-            chunk ->
-                state
-                    .get(PlacementGroup.key(chunk.pg()))
-                    .filter(group -> group.member(node).isPresent())
-                    .map(
-                        group ->
-                            new Fetch(
-                                chunk,
-                                group,
-                                false,
-                                new Source(group, List.of()),
-                                Optional.empty(),
-                                Optional.empty())));
+        .flatMap(chunk ->
+            state
+                .get(PlacementGroup.key(chunk.pg()))
+                .filter(group -> group.member(node).isPresent())
+                .map(group ->
+                    new Fetch(
+                        chunk,
+                        group,
+                        false,
+                        new Source(group, List.of()),
+                        Optional.empty(),
+                        Optional.empty())));
   }
 
   /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
@@ -491,16 +489,12 @@ public final class NodeTasks {
 
   private static Optional<Origin> origin(StateReader state, Chunk chunk) {
     return StoredCopies.repairSource(state, chunk)
-        .flatMap(
-            whole ->
-                state
-                    .get(Namespace.key(whole.namespace()))
-                    .map(
-                        it ->
-                            new Origin(
-                                whole,
-                                it.policy().blockBytes(),
-                                StoredCopies.readOrder(it, whole))));
+        .flatMap(whole ->
+            state
+                .get(Namespace.key(whole.namespace()))
+                .map(it ->
+                    new Origin(
+                        whole, it.policy().blockBytes(), StoredCopies.readOrder(it, whole))));
   }
 
   private static Optional<Rebuild> rebuild(StateReader state, Chunk shard) {
@@ -541,18 +535,14 @@ public final class NodeTasks {
     return group.members().stream()
         .filter(
             member -> member.node() != missingReplica.node() && !deleting.contains(member.node()))
-        .filter(
-            member ->
-                state
-                    .get(
-                        MissingReplica.key(
-                            member.node(), missingReplica.pg(), missingReplica.chunk()))
-                    .isEmpty())
+        .filter(member ->
+            state
+                .get(MissingReplica.key(member.node(), missingReplica.pg(), missingReplica.chunk()))
+                .isEmpty())
         .sorted(
             Comparator.<Member, Boolean>comparing(member -> !isUp(state, member.node()))
-                .thenComparing(
-                    member ->
-                        !site(state, member.node()).equals(site(state, missingReplica.node())))
+                .thenComparing(member ->
+                    !site(state, member.node()).equals(site(state, missingReplica.node())))
                 .thenComparing(member -> member.state() == State.BACKFILLING)
                 .thenComparing(Member::state)
                 .thenComparingLong(member -> rotation(missingReplica, group, member)))

@@ -51,10 +51,8 @@ final class OverflowMonitor {
     }
     List<Node> nodes =
         snapshot.nodes().stream()
-            .map(
-                it ->
-                    it.withState(
-                        it.up(), it.address(), heartbeats.space(it.id()).orElse(it.space())))
+            .map(it ->
+                it.withState(it.up(), it.address(), heartbeats.space(it.id()).orElse(it.space())))
             .toList();
     Map<Integer, Long> sizes = RepairState.of(groups.data(), RepairState::sizes);
     return OverflowPlanner.plan(

@@ -83,16 +83,15 @@ final class ReadBackTracker {
     long now = nanos.getAsLong();
     List<Garbage> rows = new ArrayList<>();
     List<ChunkId> obsolete = new ArrayList<>();
-    checks.forEach(
-        (id, check) -> {
-          if (now - check.expiryNanos() >= 0) {
-            obsolete.add(id);
-          } else if (check.unread() == 0) {
-            if (!rows.addAll(state.scanAll(Garbage.of(id)))) {
-              obsolete.add(id);
-            }
-          }
-        });
+    checks.forEach((id, check) -> {
+      if (now - check.expiryNanos() >= 0) {
+        obsolete.add(id);
+      } else if (check.unread() == 0) {
+        if (!rows.addAll(state.scanAll(Garbage.of(id)))) {
+          obsolete.add(id);
+        }
+      }
+    });
     obsolete.forEach(this::cancel);
     return rows;
   }
@@ -105,25 +104,23 @@ final class ReadBackTracker {
     long now = nanos.getAsLong();
     List<ChunkId> tasks = new ArrayList<>();
     new LinkedHashMap<>(pending(node))
-        .forEach(
-            (id, request) -> {
-              Check check = Objects.requireNonNull(checks.get(id));
-              if (!isCurrent(
-                  check,
-                  state.get(Chunk.key(id)).flatMap(chunk -> remainingCopies(state, chunk)))) {
-                cancel(id);
-              } else if (intact.contains(request.copy()) && request.sentNanos().isPresent()) {
-                pending(node).remove(id);
-                long expiry =
-                    check.unread() > 1
-                        ? check.expiryNanos()
-                        : request.sentNanos().getAsLong() + VALIDITY.toNanos();
-                checks.put(id, new Check(check.copies(), check.unread() - 1, expiry));
-              } else {
-                pending(node).put(id, new Request(request.copy(), OptionalLong.of(now)));
-                tasks.add(request.copy());
-              }
-            });
+        .forEach((id, request) -> {
+          Check check = Objects.requireNonNull(checks.get(id));
+          if (!isCurrent(
+              check, state.get(Chunk.key(id)).flatMap(chunk -> remainingCopies(state, chunk)))) {
+            cancel(id);
+          } else if (intact.contains(request.copy()) && request.sentNanos().isPresent()) {
+            pending(node).remove(id);
+            long expiry =
+                check.unread() > 1
+                    ? check.expiryNanos()
+                    : request.sentNanos().getAsLong() + VALIDITY.toNanos();
+            checks.put(id, new Check(check.copies(), check.unread() - 1, expiry));
+          } else {
+            pending(node).put(id, new Request(request.copy(), OptionalLong.of(now)));
+            tasks.add(request.copy());
+          }
+        });
     return tasks;
   }
 

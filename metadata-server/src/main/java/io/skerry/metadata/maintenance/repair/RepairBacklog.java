@@ -21,9 +21,8 @@ public final class RepairBacklog {
   public RepairBacklog(List<PlacementGroup> groups, IntPredicate inService) {
     this.inService = inService;
     groups.stream()
-        .filter(
-            group ->
-                group.completeNodes().stream().filter(inService::test).count() < group.replicas())
+        .filter(group ->
+            group.completeNodes().stream().filter(inService::test).count() < group.replicas())
         .forEach(group -> degraded.put(group.id(), group));
   }
 

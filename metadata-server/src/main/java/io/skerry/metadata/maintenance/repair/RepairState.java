@@ -67,12 +67,11 @@ public final class RepairState {
   /// Returns whether every data group has completed the sweep for this member.
   public boolean isSwept(PlacementGroup group, Member member) {
     return groups.stream()
-        .allMatch(
-            state ->
-                state
-                    .get(Sweep.key(group.id(), member.node()))
-                    .filter(sweep -> sweep.appliesTo(member) && sweep.done())
-                    .isPresent());
+        .allMatch(state ->
+            state
+                .get(Sweep.key(group.id(), member.node()))
+                .filter(sweep -> sweep.appliesTo(member) && sweep.done())
+                .isPresent());
   }
 
   /// Returns whether a backfilling member has caught up, or a surplus member has nothing left to
@@ -180,9 +179,8 @@ public final class RepairState {
   /// anti-entropy.
   public boolean hasInconsistentPeer(int node, List<PlacementGroup> placementGroups) {
     return placementGroups.stream()
-        .anyMatch(
-            group ->
-                group.fullNodes().stream().anyMatch(it -> it != node && differs(group.id(), it)));
+        .anyMatch(group ->
+            group.fullNodes().stream().anyMatch(it -> it != node && differs(group.id(), it)));
   }
 
   private boolean differs(int pg, int node) {
@@ -209,9 +207,8 @@ public final class RepairState {
   /// Filters the list down to the replicas that are still missing.
   public List<MissingReplica> stillMissing(List<MissingReplica> missingReplicas) {
     return missingReplicas.stream()
-        .filter(
-            missingReplica ->
-                groups.stream().anyMatch(state -> state.get(missingReplica.key()).isPresent()))
+        .filter(missingReplica ->
+            groups.stream().anyMatch(state -> state.get(missingReplica.key()).isPresent()))
         .toList();
   }
 
@@ -219,13 +216,11 @@ public final class RepairState {
   /// to exist elsewhere.
   public boolean isUnneeded(int node, List<PlacementGroup> groupsOfNode) {
     return groupsOfNode.stream()
-            .allMatch(
-                group ->
-                    group
-                        .member(node)
-                        .filter(
-                            member -> member.state() != State.SURPLUS || !isSwept(group, member))
-                        .isEmpty())
+            .allMatch(group ->
+                group
+                    .member(node)
+                    .filter(member -> member.state() != State.SURPLUS || !isSwept(group, member))
+                    .isEmpty())
         && groups.stream().noneMatch(state -> awaitsReadBack(state, node, groupsOfNode));
   }
 
@@ -238,12 +233,8 @@ public final class RepairState {
             .filter(group -> group.replicas() == 1)
             .flatMap(
                 group -> rows(state, PendingDeletion.of(node, group.id()), PendingDeletion::key))
-            .anyMatch(
-                row ->
-                    state
-                        .get(Chunk.key(row.chunk()))
-                        .filter(it -> it.pg() == row.pg())
-                        .isPresent());
+            .anyMatch(row ->
+                state.get(Chunk.key(row.chunk())).filter(it -> it.pg() == row.pg()).isPresent());
   }
 
   /// Counts the chunks that would be lost with this node. If a group has another consistent full
@@ -258,10 +249,8 @@ public final class RepairState {
     for (PlacementGroup group : placementGroups) {
       List<Integer> others =
           group.fullNodes().stream()
-              .filter(
-                  member ->
-                      member != node
-                          && !ErasureCodedChunks.mayLackChunks(state, group.id(), member))
+              .filter(member ->
+                  member != node && !ErasureCodedChunks.mayLackChunks(state, group.id(), member))
               .toList();
       if (!others.isEmpty()) {
         count += countUnrecoverable(state, node, missingOnAll(state, group.id(), others));
@@ -292,10 +281,9 @@ public final class RepairState {
     }
     return rows(state, MissingReplica.of(nodes.getFirst(), pg), MissingReplica::key)
         .map(MissingReplica::chunk)
-        .filter(
-            id ->
-                nodes.stream()
-                    .allMatch(node -> state.get(MissingReplica.key(node, pg, id)).isPresent()))
+        .filter(id ->
+            nodes.stream()
+                .allMatch(node -> state.get(MissingReplica.key(node, pg, id)).isPresent()))
         .flatMap(id -> state.get(Chunk.key(id)).stream())
         .filter(chunk -> chunk.pg() == pg);
   }

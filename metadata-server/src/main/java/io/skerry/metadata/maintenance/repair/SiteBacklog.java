@@ -36,12 +36,11 @@ public record SiteBacklog(StateReader state, Namespace namespace, String site) {
     Optional<Node> node = row.replace() ? Optional.empty() : state.get(Node.key(row.node()));
     return state
         .get(Chunk.key(row.chunk()))
-        .filter(
-            chunk ->
-                state
-                    .get(Namespace.key(chunk.namespace()))
-                    .flatMap(it -> node.filter(it.policy()::isAsync))
-                    .isPresent());
+        .filter(chunk ->
+            state
+                .get(Namespace.key(chunk.namespace()))
+                .flatMap(it -> node.filter(it.policy()::isAsync))
+                .isPresent());
   }
 
   /// Measures the backlog.
@@ -99,23 +98,21 @@ public record SiteBacklog(StateReader state, Namespace namespace, String site) {
     // A constrained stripe survives the loss of a site if its shards elsewhere are complete.
     return state.scanAll(PlacementGroup.all()).stream()
         .filter(group -> misplaced || group.dataSites().equals(policy.sites()))
-        .filter(
-            group ->
-                group.isStriped()
-                    ? coded && !group.sites().allows(site)
-                    : misplaced || group.replicas() >= policy.replicas())
+        .filter(group ->
+            group.isStriped()
+                ? coded && !group.sites().allows(site)
+                : misplaced || group.replicas() >= policy.replicas())
         .anyMatch(group -> state.total(group.id()).chunks() > 0 && hasExclusiveChunks(group));
   }
 
   private boolean hasExclusiveChunks(PlacementGroup group) {
     List<Member> others =
         group.members().stream()
-            .filter(
-                it ->
-                    state
-                        .get(Node.key(it.node()))
-                        .filter(node -> !node.isRemoved() && !isAtSite(node))
-                        .isPresent())
+            .filter(it ->
+                state
+                    .get(Node.key(it.node()))
+                    .filter(node -> !node.isRemoved() && !isAtSite(node))
+                    .isPresent())
             .filter(it -> !ErasureCodedChunks.mayLackChunks(state, group.id(), it.node()))
             .toList();
     // A member that is being replaced has the old chunks, and its successor lists the new ones.

@@ -75,13 +75,12 @@ public record PackListing(
     List<Timeline> timelines = unknown.isEmpty() ? List.of() : state.scanAll(Timeline.all());
     return unknown.stream()
         .filter(id -> id.incarnation() == state.clusterIdentity().incarnation())
-        .mapToLong(
-            id ->
-                timelines.stream()
-                    .filter(it -> it.isSkipped(id.low()))
-                    .mapToLong(Timeline::endedMillis)
-                    .min()
-                    .orElse(0))
+        .mapToLong(id ->
+            timelines.stream()
+                .filter(it -> it.isSkipped(id.low()))
+                .mapToLong(Timeline::endedMillis)
+                .min()
+                .orElse(0))
         .max()
         .orElse(0);
   }

@@ -137,13 +137,11 @@ public final class PackScheduler {
   /// Ends a lease after a failure, and pauses the jobs of its store.
   public synchronized void fail(ChunkId pack, long nowMillis) {
     abandon(pack)
-        .ifPresent(
-            job -> {
-              Backoff last = backoffs.getOrDefault(job.store(), new Backoff(0, 0));
-              long delay =
-                  Math.clamp(2 * last.delayMillis(), MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
-              backoffs.put(job.store(), new Backoff(delay, nowMillis + delay));
-            });
+        .ifPresent(job -> {
+          Backoff last = backoffs.getOrDefault(job.store(), new Backoff(0, 0));
+          long delay = Math.clamp(2 * last.delayMillis(), MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
+          backoffs.put(job.store(), new Backoff(delay, nowMillis + delay));
+        });
   }
 
   /// Returns and clears the packs that no worker is uploading any more.

@@ -39,15 +39,13 @@ public final class ReplicaRestorer {
   public Optional<RestoreReplicas> next(StateReader state, long nowMillis) {
     pending
         .entrySet()
-        .removeIf(
-            it ->
-                Math.abs(nowMillis - it.getValue().sinceMillis()) > MAX_WAIT.toMillis()
-                    || state
-                        .get(Chunk.key(it.getKey()))
-                        .filter(
-                            chunk ->
-                                !chunk.isExternal() && StoredCopies.isOnlyInStores(state, chunk))
-                        .isEmpty());
+        .removeIf(it ->
+            Math.abs(nowMillis - it.getValue().sinceMillis()) > MAX_WAIT.toMillis()
+                || state
+                    .get(Chunk.key(it.getKey()))
+                    .filter(
+                        chunk -> !chunk.isExternal() && StoredCopies.isOnlyInStores(state, chunk))
+                    .isEmpty());
     List<TierTotal> tiers =
         state.scanAll(TierTotal.all()).stream()
             .filter(it -> !it.tier().local() && !it.tier().isLost())

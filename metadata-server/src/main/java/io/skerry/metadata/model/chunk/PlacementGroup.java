@@ -151,13 +151,12 @@ public record PlacementGroup(
   /// missing replicas.
   public List<Integer> holdersForEpoch(int writeEpoch) {
     return members.stream()
-        .filter(
-            member ->
-                switch (member.state()) {
-                  case FULL, MOVING, LEAVING -> true;
-                  case BACKFILLING -> writeEpoch >= member.since();
-                  case SURPLUS -> false;
-                })
+        .filter(member ->
+            switch (member.state()) {
+              case FULL, MOVING, LEAVING -> true;
+              case BACKFILLING -> writeEpoch >= member.since();
+              case SURPLUS -> false;
+            })
         .map(Member::node)
         .toList();
   }

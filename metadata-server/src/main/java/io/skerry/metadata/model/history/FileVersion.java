@@ -71,13 +71,12 @@ public record FileVersion(
                     ? RestorePointIndex.permanentVersion(namespace, generation)
                     : RestorePointIndex.version(namespace, generation)),
             names.stream()
-                .flatMap(
-                    name ->
-                        Stream.of(
-                            RestorePointIndex.versionName(this, name),
-                            isPermanent()
-                                ? RestorePointIndex.objectVersion(this, name)
-                                : RestorePointIndex.versionAuthor(this, name))))
+                .flatMap(name ->
+                    Stream.of(
+                        RestorePointIndex.versionName(this, name),
+                        isPermanent()
+                            ? RestorePointIndex.objectVersion(this, name)
+                            : RestorePointIndex.versionAuthor(this, name))))
         .map(index -> new RestorePointIndex(index, key()))
         .toList();
   }

@@ -99,10 +99,8 @@ public record Mirror(
   public boolean isFormerPrimary() {
     return config
         .freezeReason()
-        .filter(
-            it ->
-                it == MirrorConfig.FreezeReason.SUPERSEDED
-                    || it == MirrorConfig.FreezeReason.RESTORED)
+        .filter(it ->
+            it == MirrorConfig.FreezeReason.SUPERSEDED || it == MirrorConfig.FreezeReason.RESTORED)
         .isPresent();
   }
 

@@ -137,10 +137,8 @@ public record MirroredPolicy(int uid, int gid, Roles roles, NamespaceSettings se
       var grantee = new Share.Grantee(tag, ids.id(tag == Acl.Tag.GROUP, share.grantee().id()));
       directories
           .apply(share.directory())
-          .map(
-              it ->
-                  new Share(
-                      it, grantee, share.role(), ids.uid(share.grantor()), share.authority(), 0))
+          .map(it ->
+              new Share(it, grantee, share.role(), ids.uid(share.grantor()), share.authority(), 0))
           .ifPresent(shares::add);
     }
     return new MirroredPolicy(

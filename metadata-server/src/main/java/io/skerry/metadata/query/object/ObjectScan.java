@@ -292,10 +292,8 @@ final class ObjectScan {
       history
           .content(entry)
           .filter(it -> permissions.isAllowed(version.row(), it, Permissions.READ))
-          .ifPresent(
-              it ->
-                  entries.add(
-                      ObjectStatus.of(key, it, /* versioned= */ true, /* latest= */ false)));
+          .ifPresent(it ->
+              entries.add(ObjectStatus.of(key, it, /* versioned= */ true, /* latest= */ false)));
     }
   }
 

@@ -107,9 +107,8 @@ public final class PeerHistories {
     }
     Optional<Peer> before =
         Optional.ofNullable(peers.get(status.getSender()))
-            .filter(
-                it ->
-                    it.status().getProgress().getInstance() == status.getProgress().getInstance());
+            .filter(it ->
+                it.status().getProgress().getInstance() == status.getProgress().getInstance());
     boolean compatible = status.getIncludes() == instance || includes(view, status);
     long divergedMillis = before.map(Peer::divergedMillis).orElse(0L);
     if (divergedMillis == 0 && !compatible && status.getExcludes() == instance) {
@@ -145,11 +144,10 @@ public final class PeerHistories {
         && voters.stream()
             .filter(voter -> !voter.equals(self))
             .map(voter -> Optional.ofNullable(peers.get(voter)))
-            .allMatch(
-                peer ->
-                    peer.filter(it -> nowMillis - it.atMillis() < MAX_STATUS_AGE_MILLIS)
-                        .filter(it -> candidate.isAtLeast(it.logEnd()))
-                        .isPresent());
+            .allMatch(peer ->
+                peer.filter(it -> nowMillis - it.atMillis() < MAX_STATUS_AGE_MILLIS)
+                    .filter(it -> candidate.isAtLeast(it.logEnd()))
+                    .isPresent());
   }
 
   /// Returns the applied index that a peer last reported, or 0 if it has not.
@@ -183,11 +181,10 @@ public final class PeerHistories {
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     findings.add(new Finding(self, false, rolledBackMillis));
-    peers.forEach(
-        (address, peer) -> {
-          findings.add(new Finding(address, false, peer.status().getRolledBackMillis()));
-          findings.add(new Finding(address, true, peer.divergedMillis()));
-        });
+    peers.forEach((address, peer) -> {
+      findings.add(new Finding(address, false, peer.status().getRolledBackMillis()));
+      findings.add(new Finding(address, true, peer.divergedMillis()));
+    });
     findings.removeIf(it -> it.atMillis() == 0);
     return findings;
   }

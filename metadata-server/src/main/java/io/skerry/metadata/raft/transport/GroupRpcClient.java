@@ -164,10 +164,8 @@ final class GroupRpcClient implements RpcClient {
       throws RemotingException {
     RaftMethod method =
         RaftMethod.of(request)
-            .orElseThrow(
-                () ->
-                    new RemotingException(
-                        "unsupported Raft request: " + request.getClass().getName()));
+            .orElseThrow(() ->
+                new RemotingException("unsupported Raft request: " + request.getClass().getName()));
     requireOpen(endpoint);
     if (!transport().gates().admits(request, /* outbound= */ true)) {
       throw new RemotingException(PeerGates.REFUSAL);

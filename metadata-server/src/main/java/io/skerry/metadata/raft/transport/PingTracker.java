@@ -71,11 +71,10 @@ public final class PingTracker {
 
   public synchronized PeerReachability reachability() {
     return new PeerReachability(
-        peersMatching(
-            it ->
-                it.sinceResponse <= REACHABLE_WITHIN_ROUNDS
-                    && it.responded >= STABLE_AFTER_ROUNDS
-                    && it.inboundFailures == 0),
+        peersMatching(it ->
+            it.sinceResponse <= REACHABLE_WITHIN_ROUNDS
+                && it.responded >= STABLE_AFTER_ROUNDS
+                && it.inboundFailures == 0),
         peersMatching(it -> it.sinceResponse > UNREACHABLE_AFTER_ROUNDS || it.isOneWay()));
   }
 

@@ -137,15 +137,14 @@ final class RaftService implements AutoCloseable {
     try {
       var _ =
           CompletableFuture.supplyAsync(() -> gate.orElseThrow().exchange(request), executor)
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null) {
-                      observer.onNext(response);
-                      observer.onCompleted();
-                    } else {
-                      observer.onError(Status.UNAVAILABLE.asRuntimeException());
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (failure == null) {
+                  observer.onNext(response);
+                  observer.onCompleted();
+                } else {
+                  observer.onError(Status.UNAVAILABLE.asRuntimeException());
+                }
+              });
     } catch (RejectedExecutionException e) {
       observer.onError(Status.UNAVAILABLE.withDescription("too busy").asRuntimeException());
     }

@@ -134,11 +134,10 @@ final class AccessImporter {
     byte[] signed =
         new Statements(shared)
             .unseal(sealed)
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.VERSION_CONFLICT,
-                        "the accounts were not encrypted for this cluster's current key"));
+            .orElseThrow(() ->
+                new RpcException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "the accounts were not encrypted for this cluster's current key"));
     try {
       return AccessDocument.parseFrom(
           Statements.verify(LinkContext.PURPOSE, context.side(), SignedStatement.parseFrom(signed))
@@ -207,12 +206,11 @@ final class AccessImporter {
     merge.stream()
         .filter(name -> !name.equals(ALL) && !name.equals("admin"))
         .filter(name -> !isMerged(context, name))
-        .forEach(
-            name ->
-                notices.add(
-                    RequestMapper.sanitize(name)
-                        + " was not merged; both sites need an account of that name,"
-                        + " and the source's needs access to the namespace"));
+        .forEach(name ->
+            notices.add(
+                RequestMapper.sanitize(name)
+                    + " was not merged; both sites need an account of that name,"
+                    + " and the source's needs access to the namespace"));
     return notices;
   }
 

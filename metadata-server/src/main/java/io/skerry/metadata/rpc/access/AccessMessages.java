@@ -79,11 +79,10 @@ final class AccessMessages {
         && !account.keys().isEmpty()
         && account.keys().size() <= MAX_KEYS
         && account.keys().stream()
-            .allMatch(
-                it ->
-                    it.isGroup() == account.isGroup()
-                        && it.id() != 0
-                        && CLUSTER_ID.matcher(it.home()).matches())
+            .allMatch(it ->
+                it.isGroup() == account.isGroup()
+                    && it.id() != 0
+                    && CLUSTER_ID.matcher(it.home()).matches())
         && (site.isEmpty() || PartnerSite.isValidName(site))
         && account.history().ranges().stream().noneMatch(it -> it.contains(0));
   }

@@ -128,11 +128,10 @@ final class CredentialDecoder {
           rows.credential(CredentialKind.S3_KEY, sent.id())
               .filter(known -> secrets.apply(known).equals(carried.getS3Secret()))
               .map(Credential::detail)
-              .orElseGet(
-                  () ->
-                      new Credential.S3Key(
-                          keys.wrapS3Secret(
-                              carried.getS3Secret(), rows.macSecrets(), rows.masterVersion())));
+              .orElseGet(() ->
+                  new Credential.S3Key(
+                      keys.wrapS3Secret(
+                          carried.getS3Secret(), rows.macSecrets(), rows.masterVersion())));
       case Credential.Device device -> Credential.Device.of(device.keyHash());
       default -> sent.detail();
     };
@@ -145,10 +144,8 @@ final class CredentialDecoder {
     boolean readOnly = theirs.readOnly() || sent.kind() == CredentialKind.LINK;
     TokenScope scope =
         directory
-            .map(
-                it ->
-                    new TokenScope(
-                        readOnly, namespace, it.value(), '/' + namespace + theirs.path()))
+            .map(it ->
+                new TokenScope(readOnly, namespace, it.value(), '/' + namespace + theirs.path()))
             .orElse(new TokenScope(readOnly, theirs.namespace().isEmpty() ? "" : namespace));
     var origin = new CredentialOrigin(sent.origin().home(), true, Map.of());
     var terms = new CredentialTerms(sent.terms().note(), scope, sent.terms().createdBy(), origin);

@@ -130,10 +130,9 @@ final class CredentialExport {
   private Stored read(StateReader view, User user) {
     List<Credential> credentials =
         KINDS.stream()
-            .flatMap(
-                kind ->
-                    view.scanAll(Credential.of(kind, user.name())).stream()
-                        .sorted(Comparator.comparingLong(Credential::createdAtMillis)))
+            .flatMap(kind ->
+                view.scanAll(Credential.of(kind, user.name())).stream()
+                    .sorted(Comparator.comparingLong(Credential::createdAtMillis)))
             .filter(this::isCarried)
             .toList();
     Map<String, Long> lastUses =
@@ -246,13 +245,12 @@ final class CredentialExport {
             : stored;
     return own.map(ProviderAccount::person)
         .or(() -> imported.map(ImportedProviderAccount::person))
-        .map(
-            person ->
-                CarriedProviderInfo.newBuilder()
-                    .setIssuer(person.issuer())
-                    .setSubject(person.subject())
-                    .setStanding(standing.number())
-                    .setRevokedAtMillis(rows.originalRevocationMillis(user))
-                    .build());
+        .map(person ->
+            CarriedProviderInfo.newBuilder()
+                .setIssuer(person.issuer())
+                .setSubject(person.subject())
+                .setStanding(standing.number())
+                .setRevokedAtMillis(rows.originalRevocationMillis(user))
+                .build());
   }
 }

@@ -74,11 +74,10 @@ final class CredentialSection implements AccessSection {
             .calls()
             .scan(root, view -> new CredentialImportPlanner(view, link, now).plan(holders))
             .stream()
-            .filter(
-                it ->
-                    translated.isPresent()
-                        || !(it instanceof ImportCredentials.Withdraw step)
-                        || step.ended())
+            .filter(it ->
+                translated.isPresent()
+                    || !(it instanceof ImportCredentials.Withdraw step)
+                    || step.ended())
             .toList();
     for (var batch : steps.stream().gather(Gatherers.windowFixed(STEPS_PER_COMMAND)).toList()) {
       var command = new ImportCredentials(now, target.namespace().id(), target.partner(), batch);

@@ -41,10 +41,8 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
     Namespace namespace =
         resolver
             .find(rows -> rows.namespace(name))
-            .orElseThrow(
-                () ->
-                    RpcException.notFound(
-                        "unknown namespace \"" + RequestMapper.sanitize(name) + '"'));
+            .orElseThrow(() ->
+                RpcException.notFound("unknown namespace \"" + RequestMapper.sanitize(name) + '"'));
     GroupReplica data = resolver.replica(namespace.group());
     var access = new MirrorAccess(caller, 0, namespace.id(), request.getLinkId());
     Statements.Side side =

@@ -127,11 +127,10 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     var _ = resolver.requireAdmin();
     return resolver
         .find(rows -> rows.stores().stream().filter(it -> it.name().equals(name)).findFirst())
-        .orElseThrow(
-            () ->
-                RpcException.notFound(
-                    "No store is named %s; see skerry store list and skerry store add"
-                        .formatted(RequestMapper.sanitize(name))))
+        .orElseThrow(() ->
+            RpcException.notFound(
+                "No store is named %s; see skerry store list and skerry store add"
+                    .formatted(RequestMapper.sanitize(name))))
         .id();
   }
 
@@ -218,12 +217,8 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
               new StoredBackups(stores.forReading(id))
                   .list().stream()
                       .filter(key -> !known.contains(key))
-                      .forEach(
-                          key ->
-                              reply
-                                  .addUnknownBackupsBuilder()
-                                  .setStore(store.name())
-                                  .setId(key.id())));
+                      .forEach(key ->
+                          reply.addUnknownBackupsBuilder().setStore(store.name()).setId(key.id())));
     }
     return reply.build();
   }
@@ -323,11 +318,10 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping);
     Backup backup =
         resolver
-            .find(
-                rows ->
-                    rows.backups().stream()
-                        .filter(row -> row.id() == request.getBackup() && row.store() == 0)
-                        .findFirst())
+            .find(rows ->
+                rows.backups().stream()
+                    .filter(row -> row.id() == request.getBackup() && row.store() == 0)
+                    .findFirst())
             .orElseThrow(() -> RpcException.notFound("no such backup: " + request.getBackup()));
     if (backup.complete()) {
       // Chunks written after the backup was completed are not retained for it.

@@ -134,9 +134,8 @@ public record ClientHandlers(HandlerDependencies shared, LoadHistory load)
             ? view.scanAll(Session.all()).stream()
             : request.getSessionsList().stream().flatMap(id -> view.get(Session.key(id)).stream());
     return candidates
-        .filter(
-            it ->
-                it.principal().isEmpty() ? !first : client(it).getId().equals(request.getClient()))
+        .filter(it ->
+            it.principal().isEmpty() ? !first : client(it).getId().equals(request.getClient()))
         .toList();
   }
 

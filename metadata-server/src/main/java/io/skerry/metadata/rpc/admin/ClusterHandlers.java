@@ -179,11 +179,10 @@ public final class ClusterHandlers implements BindableService {
     PeerIdentity identity = RequestResolver.identity();
     UserInfo user =
         rows.account(identity.role(), identity.name())
-            .map(
-                row ->
-                    ClusterReplies.user(row, rows).toBuilder()
-                        .setRole(WireEnum.ROLE.encode(identity.role()))
-                        .build())
+            .map(row ->
+                ClusterReplies.user(row, rows).toBuilder()
+                    .setRole(WireEnum.ROLE.encode(identity.role()))
+                    .build())
             .orElseGet(() -> ClusterReplies.worker(identity.name()));
     if (RequestResolver.credential().filter(it -> it.scope().isPrivileged()).isPresent()) {
       UserInfo.Builder anyUid = user.toBuilder().clearImpersonationRanges();

@@ -220,10 +220,8 @@ final class ClusterReplies {
             .setLowerBound(site.lowerBound())
             .addAllWarnings(site.warnings().stream().map(HealthMessages::encode).toList());
     site.recoveryPoint()
-        .ifPresent(
-            it ->
-                info.setRecoveryPoint(it.snapshot())
-                    .setRecoveryPointMillis(it.time().toEpochMilli()));
+        .ifPresent(it ->
+            info.setRecoveryPoint(it.snapshot()).setRecoveryPointMillis(it.time().toEpochMilli()));
     return info.build();
   }
 
@@ -300,10 +298,9 @@ final class ClusterReplies {
   static ListGroupsReply groups(RootGroupSnapshot rows) {
     ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
     rows.userGroups()
-        .forEach(
-            group ->
-                reply.addGroups(
-                    group(group).toBuilder().setHomeSite(homeSite(rows, true, group.gid()))));
+        .forEach(group ->
+            reply.addGroups(
+                group(group).toBuilder().setHomeSite(homeSite(rows, true, group.gid()))));
     return reply.build();
   }
 

@@ -248,13 +248,12 @@ public final class MirrorHandlers implements BindableService {
     Side side = resolve(request.getLink());
     List<SnapshotOriginal> originals =
         request.getOriginalsList().stream()
-            .map(
-                it ->
-                    new SnapshotOriginal(
-                        it.getName(),
-                        it.getCreatedNanos(),
-                        it.getSchedule(),
-                        it.getLockedUntilMillis()))
+            .map(it ->
+                new SnapshotOriginal(
+                    it.getName(),
+                    it.getCreatedNanos(),
+                    it.getSchedule(),
+                    it.getLockedUntilMillis()))
             .toList();
     var command =
         new CopySnapshots(mutations.nowNanos(), side.access(), originals, request.getComplete());

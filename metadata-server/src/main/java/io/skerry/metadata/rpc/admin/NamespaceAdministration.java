@@ -111,11 +111,8 @@ final class NamespaceAdministration {
     List<Namespace> visible =
         RequestResolver.mirrorNamespace()
             .map(name -> rows.namespace(name).stream().toList())
-            .orElseGet(
-                () ->
-                    rows.namespaces().stream()
-                        .filter(it -> resolver.isInScope(it.name()))
-                        .toList());
+            .orElseGet(() ->
+                rows.namespaces().stream().filter(it -> resolver.isInScope(it.name())).toList());
     Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
     for (Namespace row : visible) {
       var info = ClusterReplies.namespace(row, rows).toBuilder();
@@ -148,12 +145,11 @@ final class NamespaceAdministration {
     return resolver
         .groups()
         .group(namespace.group())
-        .map(
-            replica -> {
-              try (View view = replica.appliedView()) {
-                return view.counter(kind, namespace.id());
-              }
-            })
+        .map(replica -> {
+          try (View view = replica.appliedView()) {
+            return view.counter(kind, namespace.id());
+          }
+        })
         .orElse(0L);
   }
 

@@ -201,15 +201,13 @@ final class NodeCalls {
   /// Finds a node by name. A miss is confirmed with a linearizable read.
   private Node find(String name, Predicate<Node> filter, String kind) {
     return resolver
-        .find(
-            rows ->
-                rows.nodes().stream()
-                    .filter(node -> filter.test(node) && node.name().equals(name))
-                    .findFirst())
-        .orElseThrow(
-            () ->
-                RpcException.notFound(
-                    "unknown %s \"%s\"; see: skerry node list".formatted(kind, name)));
+        .find(rows ->
+            rows.nodes().stream()
+                .filter(node -> filter.test(node) && node.name().equals(name))
+                .findFirst())
+        .orElseThrow(() ->
+            RpcException.notFound(
+                "unknown %s \"%s\"; see: skerry node list".formatted(kind, name)));
   }
 
   private List<PlacementGroup> groupsOf(Node node) {

@@ -66,12 +66,11 @@ final class PeerAdministration {
   private List<String> votersInAllGroups() {
     return heartbeats.voters().stream()
         .map(HeartbeatTracker.Voter::peer)
-        .filter(
-            peer ->
-                peer.isVoter()
-                    && resolver.groups().all().stream()
-                        .filter(group -> !resolver.snapshot().hasCustomConfig(group.group()))
-                        .allMatch(group -> resolver.snapshot().hasDesiredRole(peer, group)))
+        .filter(peer ->
+            peer.isVoter()
+                && resolver.groups().all().stream()
+                    .filter(group -> !resolver.snapshot().hasCustomConfig(group.group()))
+                    .allMatch(group -> resolver.snapshot().hasDesiredRole(peer, group)))
         .map(Peer::name)
         .toList();
   }

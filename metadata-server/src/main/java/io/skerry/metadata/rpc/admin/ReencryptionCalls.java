@@ -60,9 +60,8 @@ final class ReencryptionCalls {
     return resolver
         .groups()
         .group(namespace.group())
-        .flatMap(
-            replica ->
-                replica.readApplied(view -> usage(view, namespace).map(it -> info(it).build())));
+        .flatMap(replica ->
+            replica.readApplied(view -> usage(view, namespace).map(it -> info(it).build())));
   }
 
   GetReencryptionReply get(GetReencryptionRequest request) {
@@ -75,11 +74,9 @@ final class ReencryptionCalls {
     Optional<HistoryIndex> after =
         Optional.of(request.getAfter())
             .filter(_ -> request.hasAfter())
-            .map(
-                it ->
-                    new HistoryIndex(
-                        new RowKey<>(Table.EXTENT, it.getExtent().toByteArray()),
-                        it.getGeneration()));
+            .map(it ->
+                new HistoryIndex(
+                    new RowKey<>(Table.EXTENT, it.getExtent().toByteArray()), it.getGeneration()));
     return read(request.getNamespace(), usage -> page(usage, after))
         .orElse(ListOldKeyUsageReply.getDefaultInstance());
   }

@@ -152,14 +152,13 @@ final class ServerCursors<P> implements AutoCloseable {
   /// Closes the cursor once it has been idle for too long.
   private void scheduleExpiry(long id, Cursor open) {
     CompletableFuture.delayedExecutor(MAX_IDLE.toSeconds() + 1, TimeUnit.SECONDS)
-        .execute(
-            () -> {
-              if (!open.isIdle()) {
-                scheduleExpiry(id, open);
-              } else if (cursors.remove(id, open)) {
-                open.close();
-              }
-            });
+        .execute(() -> {
+          if (!open.isIdle()) {
+            scheduleExpiry(id, open);
+          } else if (cursors.remove(id, open)) {
+            open.close();
+          }
+        });
   }
 
   @Override

@@ -244,13 +244,12 @@ public final class StoreHandlers implements BindableService {
                     it -> namespaces.containsKey(it.namespace()) && it.tier().canBeCopiedTo(id)));
     reports
         .byServer()
-        .forEach(
-            (server, statuses) -> {
-              ServerStoreReport.Builder report = description.addServersBuilder().setServer(server);
-              statuses.stream()
-                  .filter(it -> it.store() == id)
-                  .forEach(it -> report.setReport(it.toProto()));
-            });
+        .forEach((server, statuses) -> {
+          ServerStoreReport.Builder report = description.addServersBuilder().setServer(server);
+          statuses.stream()
+              .filter(it -> it.store() == id)
+              .forEach(it -> report.setReport(it.toProto()));
+        });
     return description.build();
   }
 

@@ -43,10 +43,8 @@ final class VerificationCalls implements AutoCloseable {
         shared
             .calls()
             .read(root, view -> view.get(Backup.key(id)))
-            .orElseThrow(
-                () ->
-                    RpcException.notFound(
-                        "Backup " + id + " is not retained; see skerry backup list"));
+            .orElseThrow(() ->
+                RpcException.notFound("Backup " + id + " is not retained; see skerry backup list"));
     if (backup.store() == 0) {
       throw RpcException.invalid(
           "Backup " + id + " contains no file data; only backups in a store can be verified");

@@ -250,11 +250,10 @@ public final class Audit implements ServerInterceptor {
         return;
       }
       // Logging can block on a slow log consumer.
-      EventLoopStat.runOffEventLoop(
-          () -> {
-            write(status.isOk() ? successResult : failure(status));
-            super.close(status, trailers);
-          });
+      EventLoopStat.runOffEventLoop(() -> {
+        write(status.isOk() ? successResult : failure(status));
+        super.close(status, trailers);
+      });
     }
 
     /// Every client makes these calls when it closes, even if its credential has ended.

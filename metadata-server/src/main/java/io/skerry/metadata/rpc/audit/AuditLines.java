@@ -48,18 +48,17 @@ final class AuditLines {
     try {
       long time = micros(Instant.parse(fields[0]));
       return Labeled.parse(AuditOutcome.class, fields[1])
-          .map(
-              outcome ->
-                  AuditRecordInfo.newBuilder()
-                      .setTimeMicros(time)
-                      .setServer(server)
-                      .setOutcome(WireEnum.AUDIT_OUTCOME.encode(outcome))
-                      .setPrincipal(fields[2])
-                      .setCredential(fields[3])
-                      .setAddress(fields[4])
-                      .setAction(fields[5])
-                      .setResult(fields[6])
-                      .build());
+          .map(outcome ->
+              AuditRecordInfo.newBuilder()
+                  .setTimeMicros(time)
+                  .setServer(server)
+                  .setOutcome(WireEnum.AUDIT_OUTCOME.encode(outcome))
+                  .setPrincipal(fields[2])
+                  .setCredential(fields[3])
+                  .setAddress(fields[4])
+                  .setAction(fields[5])
+                  .setResult(fields[6])
+                  .build());
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();
     }

@@ -144,9 +144,8 @@ public final class AuditLog implements AutoCloseable {
 
   private synchronized List<AuditGapInfo> gaps() {
     List<AuditGapInfo> gaps = new ArrayList<>();
-    files.forEach(
-        (category, it) ->
-            it.deletedUntil().ifPresent(until -> gaps.add(deletion(category, until))));
+    files.forEach((category, it) ->
+        it.deletedUntil().ifPresent(until -> gaps.add(deletion(category, until))));
     if (lostRecords > 0) {
       gaps.add(gap(lostUntilMicros, "failed to store " + lostRecords + " record(s); see its log"));
     }

@@ -51,10 +51,9 @@ final class AuditSubject {
   /// Returns whether the request is a mutation, which is the case if it has a request ID.
   static boolean isMutation(Message request) {
     return request.getDescriptorForType().getFields().stream()
-        .anyMatch(
-            field ->
-                field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                    && field.getMessageType().equals(RequestId.getDescriptor()));
+        .anyMatch(field ->
+            field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                && field.getMessageType().equals(RequestId.getDescriptor()));
   }
 
   /// Returns one subject for each entry of a batch, or the only subject of another request.

@@ -156,17 +156,16 @@ public final class CapabilityIssuer {
     List<NodeAddress> addresses = new ArrayList<>();
     for (int id : ids) {
       rows.node(id)
-          .ifPresent(
-              node ->
-                  addresses.add(
-                      NodeAddress.newBuilder()
-                          .setNode(node.id())
-                          .setName(node.name())
-                          .setAddress(node.address())
-                          .setSite(node.location().site())
-                          .setRack(node.location().rack())
-                          .setUp(node.up())
-                          .build()));
+          .ifPresent(node ->
+              addresses.add(
+                  NodeAddress.newBuilder()
+                      .setNode(node.id())
+                      .setName(node.name())
+                      .setAddress(node.address())
+                      .setSite(node.location().site())
+                      .setRack(node.location().rack())
+                      .setUp(node.up())
+                      .build()));
     }
     return addresses;
   }

@@ -69,14 +69,13 @@ final class ImpersonationPolicy {
     return rows.linkedAccount(false, user.uid())
         .map(it -> it.keys().getFirst().home())
         .filter(home -> !home.equals(rows.clusterId()))
-        .map(
-            home ->
-                new Impersonation(
-                    localId(new AccountKey(false, home, claim.uid()), rows),
-                    localId(new AccountKey(true, home, claim.gid()), rows),
-                    claim.groups().stream()
-                        .map(gid -> localId(new AccountKey(true, home, gid), rows))
-                        .toList()))
+        .map(home ->
+            new Impersonation(
+                localId(new AccountKey(false, home, claim.uid()), rows),
+                localId(new AccountKey(true, home, claim.gid()), rows),
+                claim.groups().stream()
+                    .map(gid -> localId(new AccountKey(true, home, gid), rows))
+                    .toList()))
         .orElse(claim);
   }
 

@@ -35,9 +35,7 @@ public final class PosixNames {
     }
     return resolver
         .find(lookup)
-        .orElseThrow(
-            () ->
-                RpcException.invalid(
-                    "unknown " + kind + " \"" + RequestMapper.sanitize(name) + '"'));
+        .orElseThrow(() ->
+            RpcException.invalid("unknown " + kind + " \"" + RequestMapper.sanitize(name) + '"'));
   }
 }

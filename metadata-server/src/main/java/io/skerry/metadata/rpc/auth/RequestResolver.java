@@ -170,11 +170,10 @@ public final class RequestResolver {
     String id = credential().orElseThrow().id();
     Credential link =
         find(rows -> rows.usableLink(id, System.currentTimeMillis()))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.UNAUTHENTICATED,
-                        "the link was revoked or has expired, or its namespace forbids links"));
+            .orElseThrow(() ->
+                new RpcException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the link was revoked or has expired, or its namespace forbids links"));
     return creator.visitor(link.terms().scope(), new LinkScope(id, link.link().file()));
   }
 
@@ -208,11 +207,8 @@ public final class RequestResolver {
 
   private boolean isCarried(String namespace) {
     return carriedNamespaces()
-        .map(
-            ids ->
-                find(rows -> rows.namespace(namespace))
-                    .filter(it -> ids.contains(it.id()))
-                    .isPresent())
+        .map(ids ->
+            find(rows -> rows.namespace(namespace)).filter(it -> ids.contains(it.id())).isPresent())
         .orElse(true);
   }
 
@@ -263,11 +259,9 @@ public final class RequestResolver {
     PeerCertificate certificate = PeerCertificate.CURRENT.get();
     Optional<RpcException> reason =
         RevocationCheck.check(snapshot(), certificate)
-            .or(
-                () ->
-                    RevocationCheck.suspension(snapshot(), certificate)
-                        .flatMap(
-                            _ -> RevocationCheck.suspension(linearizableSnapshot(), certificate)));
+            .or(() ->
+                RevocationCheck.suspension(snapshot(), certificate)
+                    .flatMap(_ -> RevocationCheck.suspension(linearizableSnapshot(), certificate)));
     if (reason.isPresent()) {
       throw reason.get();
     }

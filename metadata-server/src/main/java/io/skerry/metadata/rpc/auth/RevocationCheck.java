@@ -23,13 +23,12 @@ final class RevocationCheck {
     if (identity.role() == Role.MIRROR) {
       return rows.account(Role.MIRROR, identity.name())
           .filter(account -> account.revokedAtMillis() > 0)
-          .map(
-              account ->
-                  account.linkDeleted()
-                      ? new RpcException(
-                          ErrorCode.MIRROR_DELETED,
-                          "the link of " + identity.principal() + " was deleted")
-                      : mirrorRefusal(identity, "was revoked"));
+          .map(account ->
+              account.linkDeleted()
+                  ? new RpcException(
+                      ErrorCode.MIRROR_DELETED,
+                      "the link of " + identity.principal() + " was deleted")
+                  : mirrorRefusal(identity, "was revoked"));
     }
     if (identity.role() == Role.GATEWAY) {
       return checkCredential(rows, certificate);
@@ -85,11 +84,10 @@ final class RevocationCheck {
     return certificate
         .credential()
         .filter(it -> rows.isCredentialRevoked(it.id()))
-        .flatMap(
-            it ->
-                refusal(
-                    ErrorCode.UNAUTHENTICATED,
-                    "the %s of %s was revoked".formatted(it.kind().noun(), holder)));
+        .flatMap(it ->
+            refusal(
+                ErrorCode.UNAUTHENTICATED,
+                "the %s of %s was revoked".formatted(it.kind().noun(), holder)));
   }
 
   /// Returns the error for a certificate whose account the identity provider does not confirm at

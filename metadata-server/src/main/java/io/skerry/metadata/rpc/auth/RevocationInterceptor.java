@@ -76,11 +76,10 @@ public final class RevocationInterceptor implements ServerInterceptor {
       RootGroupSnapshot snapshot, Peers peers, PeerCertificate certificate) {
     return certificate
         .identity()
-        .filter(
-            it ->
-                it.role() == Role.METADATA
-                    ? peers.isRemoved(it.name())
-                    : RevocationCheck.check(snapshot, certificate).isPresent())
+        .filter(it ->
+            it.role() == Role.METADATA
+                ? peers.isRemoved(it.name())
+                : RevocationCheck.check(snapshot, certificate).isPresent())
         .isPresent();
   }
 

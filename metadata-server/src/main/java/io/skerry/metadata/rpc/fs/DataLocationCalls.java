@@ -75,12 +75,11 @@ final class DataLocationCalls {
             .setInaccessible(page.inaccessible())
             .setStoreFailure(storeFailure(page).orElse(""));
     page.next()
-        .ifPresent(
-            next ->
-                reply.setCursor(
-                    DataCursor.newBuilder()
-                        .addAllNames(next.names().stream().map(Name::value).toList())
-                        .setOffset(next.offset())));
+        .ifPresent(next ->
+            reply.setCursor(
+                DataCursor.newBuilder()
+                    .addAllNames(next.names().stream().map(Name::value).toList())
+                    .setOffset(next.offset())));
     return reply.build();
   }
 

@@ -157,14 +157,13 @@ final class DelegatedReads {
               return query
                   .siblings(readSet)
                   .filter(_ -> readSet.isDelegable())
-                  .flatMap(
-                      found ->
-                          tryGrant(
-                                  table,
-                                  context,
-                                  readSet.siblingDependencies(found.directory()),
-                                  startNanos)
-                              .map(granted -> toProto(found, granted)));
+                  .flatMap(found ->
+                      tryGrant(
+                              table,
+                              context,
+                              readSet.siblingDependencies(found.directory()),
+                              startNanos)
+                          .map(granted -> toProto(found, granted)));
             })
         .flatMap(found -> found);
   }

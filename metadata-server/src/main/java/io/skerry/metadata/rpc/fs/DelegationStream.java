@@ -79,12 +79,11 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
       Runnable releaseThread = CallAccount.current().retain(THREAD_BYTES);
       Thread.ofVirtual()
           .name("Delegate")
-          .start(
-              () -> {
-                restart.run();
-                releaseRequest.run();
-                releaseThread.run();
-              });
+          .start(() -> {
+            restart.run();
+            releaseRequest.run();
+            releaseThread.run();
+          });
     } catch (RuntimeException e) {
       fail(e);
     }

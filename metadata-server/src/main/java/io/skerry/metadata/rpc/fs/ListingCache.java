@@ -44,9 +44,8 @@ final class ListingCache {
     pages =
         Caffeine.newBuilder()
             .maximumWeight(maxBytes)
-            .weigher(
-                (PageKey key, Optional<CachedPage> cached) ->
-                    KEY_BYTES + cached.map(CachedPage::bytes).orElse(0))
+            .weigher((PageKey key, Optional<CachedPage> cached) ->
+                KEY_BYTES + cached.map(CachedPage::bytes).orElse(0))
             .executor(Runnable::run)
             .build();
   }

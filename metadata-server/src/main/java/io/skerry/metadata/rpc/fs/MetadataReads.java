@@ -186,16 +186,15 @@ final class MetadataReads {
     FindQuotaReply.Builder reply = FindQuotaReply.newBuilder();
     calls
         .read(resolved.location().replica(), query::execute)
-        .ifPresent(
-            found ->
-                reply
-                    .setDirectory(found.row().directory().value())
-                    .setName(found.name())
-                    .setScanning(found.scanning())
-                    .setBytes(found.row().bytes())
-                    .setInodes(found.row().inodes())
-                    .setMaxBytes(found.row().limits().bytes())
-                    .setMaxInodes(found.row().limits().inodes()));
+        .ifPresent(found ->
+            reply
+                .setDirectory(found.row().directory().value())
+                .setName(found.name())
+                .setScanning(found.scanning())
+                .setBytes(found.row().bytes())
+                .setInodes(found.row().inodes())
+                .setMaxBytes(found.row().limits().bytes())
+                .setMaxInodes(found.row().limits().inodes()));
     return reply.build();
   }
 

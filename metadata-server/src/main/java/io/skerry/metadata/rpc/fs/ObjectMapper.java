@@ -136,21 +136,19 @@ final class ObjectMapper {
         .setHeaders(head.metadata().headers())
         .setTags(head.metadata().tags());
     head.file()
-        .ifPresent(
-            file -> {
-              reply.setDerivedEtag(file.object().etag().isEmpty());
-              reply.setGeneration(
-                  file.id().view() == InodeId.FILE_VERSION_VIEW ? file.id().number() : 0);
-              file.object()
-                  .parts()
-                  .forEach(
-                      it ->
-                          reply
-                              .addPartsBuilder()
-                              .setSize(it.size())
-                              .setCount(it.count())
-                              .setChecksum(it.checksum()));
-            });
+        .ifPresent(file -> {
+          reply.setDerivedEtag(file.object().etag().isEmpty());
+          reply.setGeneration(
+              file.id().view() == InodeId.FILE_VERSION_VIEW ? file.id().number() : 0);
+          file.object()
+              .parts()
+              .forEach(it ->
+                  reply
+                      .addPartsBuilder()
+                      .setSize(it.size())
+                      .setCount(it.count())
+                      .setChecksum(it.checksum()));
+        });
     return reply;
   }
 

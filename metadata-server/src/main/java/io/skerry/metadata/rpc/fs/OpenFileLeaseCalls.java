@@ -81,14 +81,12 @@ final class OpenFileLeaseCalls {
             reply.addFiles(
                 opened
                     .get(i)
-                    .map(
-                        file ->
-                            renew(view, file, openFiles, holder).toBuilder()
-                                .setRenewedHandle(handles.renew(handle, macs)))
-                    .orElseGet(
-                        () ->
-                            FileLeaseInfo.newBuilder()
-                                .setHandleRetired(handles.isRetired(handle, macs)))
+                    .map(file ->
+                        renew(view, file, openFiles, holder).toBuilder()
+                            .setRenewedHandle(handles.renew(handle, macs)))
+                    .orElseGet(() ->
+                        FileLeaseInfo.newBuilder()
+                            .setHandleRetired(handles.isRetired(handle, macs)))
                     .setProofPrefix(ReadHandles.proofPrefix(KeyRing.signing(macs))));
           }
           renewWriters(view, request, location, caller, opened);
@@ -118,10 +116,9 @@ final class OpenFileLeaseCalls {
               .filter(it -> FileKeys.accepts(view, it, key))
               .filter(it -> new PathWalk(view, caller).isInScope(it, signed))
               .filter(it -> signed || CommitFile.isWriter(view, caller, request.getSession(), it))
-              .filter(
-                  it ->
-                      openFiles.isLeased(namespace, it.id())
-                          || new PathWalk(view, caller).hasReachableLink(it));
+              .filter(it ->
+                  openFiles.isLeased(namespace, it.id())
+                      || new PathWalk(view, caller).hasReachableLink(it));
       if (file.isPresent()) {
         openFiles.renew(namespace, file.get().id(), request.getSession());
         if (FileKeys.isOld(view, namespace, key)) {

@@ -311,11 +311,10 @@ public final class Replies {
     }
     // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
     return GarbageRows.latest(state, id)
-        .flatMap(
-            garbage ->
-                state
-                    .get(PlacementGroup.key(garbage.pg()))
-                    .map(group -> reads.forMembers(id, group, garbage.nodes())));
+        .flatMap(garbage ->
+            state
+                .get(PlacementGroup.key(garbage.pg()))
+                .map(group -> reads.forMembers(id, group, garbage.nodes())));
   }
 
   /// Describes allocated chunks, the namespace's write policy and the plaintext file keys with

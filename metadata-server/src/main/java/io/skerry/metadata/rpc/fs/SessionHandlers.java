@@ -201,16 +201,13 @@ public final class SessionHandlers implements BindableService {
 
   private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedReplicaSet replicas) {
     return rows.placementGroup(replicas.getPg())
-        .filter(
-            group ->
-                group.reliesOnLeaving(
-                    members -> {
-                      SiteReplicas stored =
-                          rows.sitesOf(
-                              members.stream().filter(replicas.getNodesList()::contains).toList());
-                      return stored.replicaSites().size() >= replicas.getMinReplicas()
-                          && stored.names().size() >= replicas.getMinSites();
-                    }))
+        .filter(group ->
+            group.reliesOnLeaving(members -> {
+              SiteReplicas stored =
+                  rows.sitesOf(members.stream().filter(replicas.getNodesList()::contains).toList());
+              return stored.replicaSites().size() >= replicas.getMinReplicas()
+                  && stored.names().size() >= replicas.getMinSites();
+            }))
         .isPresent();
   }
 

@@ -131,12 +131,11 @@ final class StagingCalls {
           "a request can have at most " + ExtendStagedFile.MAX_RANGES + " ranges");
     }
     return request.getRangesList().stream()
-        .map(
-            range ->
-                new ExtendStagedFile.Range(
-                    RequestMapper.size(range.getPosition()),
-                    RequestMapper.size(range.getOffset()),
-                    RequestMapper.size(range.getLength())))
+        .map(range ->
+            new ExtendStagedFile.Range(
+                RequestMapper.size(range.getPosition()),
+                RequestMapper.size(range.getOffset()),
+                RequestMapper.size(range.getLength())))
         .toList();
   }
 

@@ -46,11 +46,10 @@ public record ActivityCalls(HandlerDependencies shared, Function<String, Channel
         return true;
       }
       return root.leaderAddress()
-          .map(
-              leader ->
-                  PeerServiceGrpc.newBlockingStub(channels.apply(leader))
-                      .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                      .recordActivity(request))
+          .map(leader ->
+              PeerServiceGrpc.newBlockingStub(channels.apply(leader))
+                  .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                  .recordActivity(request))
           .isPresent();
     } catch (StatusRuntimeException | ExecutionException | TimeoutException e) {
       return false;
@@ -72,13 +71,12 @@ public record ActivityCalls(HandlerDependencies shared, Function<String, Channel
   private static RecordActivity command(RecordActivityRequest request) {
     return new RecordActivity(
         request.getActivitiesList().stream()
-            .map(
-                it ->
-                    new Activity(
-                        it.getHolder(),
-                        WireEnum.CREDENTIAL_KIND.find(it.getKind()),
-                        it.getCredentialId(),
-                        it.getAtMillis()))
+            .map(it ->
+                new Activity(
+                    it.getHolder(),
+                    WireEnum.CREDENTIAL_KIND.find(it.getKind()),
+                    it.getCredentialId(),
+                    it.getAtMillis()))
             .toList());
   }
 

@@ -109,13 +109,12 @@ public final class ActivityTracker implements ServerInterceptor {
         .removeIf(it -> it.reported() && Math.abs(now - it.atMillis()) >= RESOLUTION.toMillis());
     Map<Source, Use> sent = new HashMap<>();
     RecordActivityRequest.Builder request = RecordActivityRequest.newBuilder();
-    recent.forEach(
-        (source, use) -> {
-          if (!use.reported() && sent.size() < MAX_PER_REPORT) {
-            sent.put(source, new Use(use.atMillis(), /* reported= */ true));
-            request.addActivities(info(source, use));
-          }
-        });
+    recent.forEach((source, use) -> {
+      if (!use.reported() && sent.size() < MAX_PER_REPORT) {
+        sent.put(source, new Use(use.atMillis(), /* reported= */ true));
+        request.addActivities(info(source, use));
+      }
+    });
     if (!sent.isEmpty() && store.test(request.build())) {
       recent.putAll(sent);
     }
@@ -128,9 +127,8 @@ public final class ActivityTracker implements ServerInterceptor {
             .setAtMillis(use.atMillis());
     source
         .credential()
-        .ifPresent(
-            it ->
-                info.setKind(WireEnum.CREDENTIAL_KIND.encode(it.kind())).setCredentialId(it.id()));
+        .ifPresent(it ->
+            info.setKind(WireEnum.CREDENTIAL_KIND.encode(it.kind())).setCredentialId(it.id()));
     return info.build();
   }
 }

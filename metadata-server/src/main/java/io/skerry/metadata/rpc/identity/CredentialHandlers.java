@@ -292,11 +292,10 @@ public final class CredentialHandlers implements BindableService {
                     .flatMap(row -> view.get(Activity.keyOf(row)).stream())
                     .collect(Collectors.toMap(Activity::credentialId, Activity::atMillis)));
     return rows.stream()
-        .map(
-            row ->
-                info(row).toBuilder()
-                    .setLastActiveMillis(lastActive.getOrDefault(row.id(), 0L))
-                    .build())
+        .map(row ->
+            info(row).toBuilder()
+                .setLastActiveMillis(lastActive.getOrDefault(row.id(), 0L))
+                .build())
         .toList();
   }
 
@@ -395,11 +394,10 @@ public final class CredentialHandlers implements BindableService {
     List<MirrorWarnings.Link> links =
         rows.namespaces().stream()
             .filter(it -> resolver.isInScope(it.name()))
-            .flatMap(
-                it ->
-                    resolver.groups().group(it.group()).stream()
-                        .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream())
-                        .map(link -> new MirrorWarnings.Link(it, link.config())))
+            .flatMap(it ->
+                resolver.groups().group(it.group()).stream()
+                    .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream())
+                    .map(link -> new MirrorWarnings.Link(it, link.config())))
             .filter(it -> !it.config().peer().clusterId().equals(rows.clusterId()))
             .toList();
     return new MirrorWarnings(rows, links);
@@ -414,11 +412,10 @@ public final class CredentialHandlers implements BindableService {
     }
     return RequestResolver.credential()
         .filter(own -> !own.isPersonal() || !own.scope().equals(TokenScope.FULL))
-        .map(
-            own ->
-                own.id().equals(row.id())
-                    || own.id().equals(row.terms().createdBy())
-                    || own.scope().manages(row.terms().scope()))
+        .map(own ->
+            own.id().equals(row.id())
+                || own.id().equals(row.terms().createdBy())
+                || own.scope().manages(row.terms().scope()))
         .orElse(true);
   }
 

@@ -58,12 +58,11 @@ public final class EnrollmentCalls {
             .filter(EnrollmentSecret::supports)
             .flatMap(this::read)
             .filter(it -> MessageDigest.isEqual(it.requestMac(name, key), mac))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.TOKEN_REFUSED,
-                        "the enrollment secret is wrong, or the metadata server has none for this"
-                            + " role"));
+            .orElseThrow(() ->
+                new RpcException(
+                    ErrorCode.TOKEN_REFUSED,
+                    "the enrollment secret is wrong, or the metadata server has none for this"
+                        + " role"));
     if (!CertificateAuthority.isValidLabel(name)) {
       throw RpcException.invalid("a name may contain only a-z, 0-9 and '-'");
     }

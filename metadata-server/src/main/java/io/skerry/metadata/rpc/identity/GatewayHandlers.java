@@ -144,11 +144,10 @@ public final class GatewayHandlers implements BindableService {
     List<Name> names = path.subList(1, path.size());
     return resolver
         .find(rows -> rows.namespace(path.getFirst().value()))
-        .map(
-            namespace ->
-                calls.read(
-                    resolver.replica(namespace.group()),
-                    view -> ReadBuckets.cors(view, namespace.id(), names)));
+        .map(namespace ->
+            calls.read(
+                resolver.replica(namespace.group()),
+                view -> ReadBuckets.cors(view, namespace.id(), names)));
   }
 
   private BucketInfo info(ReadBuckets.Bucket bucket) {

@@ -205,11 +205,10 @@ public final class JoinHandlers implements BindableService {
         token
             .filter(row -> row.role().isServer())
             .filter(row -> row.use().filter(use -> !use.matchesKey(keyHash)).isPresent())
-            .map(
-                row ->
-                    "the token has already been used; if you did not use it, it may have been"
-                        + " stolen, so before creating a new one run: skerry node revoke "
-                        + row.name())
+            .map(row ->
+                "the token has already been used; if you did not use it, it may have been"
+                    + " stolen, so before creating a new one run: skerry node revoke "
+                    + row.name())
             .orElse("the token is unknown, already used or expired");
     return new RpcException(ErrorCode.TOKEN_REFUSED, reason);
   }

@@ -121,11 +121,10 @@ public final class JoinTokenIssuer {
     Role role =
         WireEnum.ROLE
             .find(request.getRole())
-            .orElseThrow(
-                () ->
-                    RpcException.invalid(
-                        "unknown role; expected metadata, storage, worker, user, operator,"
-                            + " gateway or admin"));
+            .orElseThrow(() ->
+                RpcException.invalid(
+                    "unknown role; expected metadata, storage, worker, user, operator,"
+                        + " gateway or admin"));
     if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
       throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');

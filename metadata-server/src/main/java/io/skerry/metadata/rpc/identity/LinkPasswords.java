@@ -51,20 +51,19 @@ final class LinkPasswords {
   /// @throws RpcException `QUOTA_EXCEEDED` after too many wrong passwords
   Optional<String> verify(
       String link, Credential.Link.Password stored, String secret, String password) {
-    return inTurn(
-        () -> {
-          if (!attempts.tryAcquire(link, System.nanoTime())) {
-            throw new RpcException(
-                ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
-          }
-          Optional<String> pass =
-              Optional.of(password)
-                  .filter(it -> it.length() <= MAX_LENGTH)
-                  .map(it -> LinkSecrets.pass(secret, stored.salt(), it))
-                  .filter(it -> LinkSecrets.matches(it, stored.hash()));
-          pass.ifPresent(_ -> attempts.release(link, System.nanoTime()));
-          return pass;
-        });
+    return inTurn(() -> {
+      if (!attempts.tryAcquire(link, System.nanoTime())) {
+        throw new RpcException(
+            ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
+      }
+      Optional<String> pass =
+          Optional.of(password)
+              .filter(it -> it.length() <= MAX_LENGTH)
+              .map(it -> LinkSecrets.pass(secret, stored.salt(), it))
+              .filter(it -> LinkSecrets.matches(it, stored.hash()));
+      pass.ifPresent(_ -> attempts.release(link, System.nanoTime()));
+      return pass;
+    });
   }
 
   private <T> T inTurn(Supplier<T> work) {

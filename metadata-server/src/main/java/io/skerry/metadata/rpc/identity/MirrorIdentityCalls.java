@@ -71,9 +71,7 @@ public final class MirrorIdentityCalls {
 
   private static MirrorAccount account(String principal) {
     return MirrorAccount.parse(principal)
-        .orElseThrow(
-            () ->
-                RpcException.invalid(
-                    "not a mirror identity: " + RequestMapper.sanitize(principal)));
+        .orElseThrow(() ->
+            RpcException.invalid("not a mirror identity: " + RequestMapper.sanitize(principal)));
   }
 }

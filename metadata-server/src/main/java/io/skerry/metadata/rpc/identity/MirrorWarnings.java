@@ -68,11 +68,10 @@ final class MirrorWarnings {
           case LINK -> "share";
           case WORKLOAD -> "workload";
         };
-    return primaries(
-            it ->
-                target.role().isUser()
-                    && target.terms().scope().covers(it.namespace().name())
-                    && target.origin().covers(it.namespace().id()))
+    return primaries(it ->
+            target.role().isUser()
+                && target.terms().scope().covers(it.namespace().name())
+                && target.origin().covers(it.namespace().id()))
         .map(peer -> notCarried(peer) + "skerry " + command + " revoke " + target.id())
         .toList();
   }
@@ -91,22 +90,20 @@ final class MirrorWarnings {
     Optional<User> known = rows.user(name);
     User user = known.orElseGet(() -> new User(name, PosixId.MAX, PosixId.MAX, gids));
     String namespace = change.getNamespace();
-    return primaries(
-            it ->
-                (namespace.isEmpty() || namespace.equals(it.namespace().name()))
-                    && (AccountExport.hasAccess(rows.caller(user.withGroups(gids)), it.namespace())
-                        || (known.isEmpty() && isFormerPrimary(it.config()))))
-        .map(
-            peer ->
-                ("this cluster is a replica of site %s, which does not learn of new users and"
-                        + " credentials; for access there, run at %s instead, with the same"
-                        + " options: skerry %s %s%s")
-                    .formatted(
-                        peer.siteName(),
-                        peer.siteName(),
-                        command,
-                        user(name).map(it -> it.origin().name()).orElse(name),
-                        user(name).map(it -> ambiguity(peer, it)).orElse("")))
+    return primaries(it ->
+            (namespace.isEmpty() || namespace.equals(it.namespace().name()))
+                && (AccountExport.hasAccess(rows.caller(user.withGroups(gids)), it.namespace())
+                    || (known.isEmpty() && isFormerPrimary(it.config()))))
+        .map(peer ->
+            ("this cluster is a replica of site %s, which does not learn of new users and"
+                    + " credentials; for access there, run at %s instead, with the same"
+                    + " options: skerry %s %s%s")
+                .formatted(
+                    peer.siteName(),
+                    peer.siteName(),
+                    command,
+                    user(name).map(it -> it.origin().name()).orElse(name),
+                    user(name).map(it -> ambiguity(peer, it)).orElse("")))
         .toList();
   }
 
@@ -114,11 +111,10 @@ final class MirrorWarnings {
   private boolean isFormerPrimary(MirrorConfig link) {
     return rows.users().stream()
         .flatMap(it -> rows.linkedAccount(false, it.uid()).stream())
-        .anyMatch(
-            it ->
-                !it.hasHome(link.peer().clusterId())
-                    && it.hasHome(rows.clusterId())
-                    && isShared(it, link.peer()));
+        .anyMatch(it ->
+            !it.hasHome(link.peer().clusterId())
+                && it.hasHome(rows.clusterId())
+                && isShared(it, link.peer()));
   }
 
   /// @param kept the groups that the user remains in, besides the requested ones

@@ -96,10 +96,9 @@ final class S3KeyExchange {
         .filter(mac -> mac.version() == key.macVersion())
         .findFirst()
         .map(mac -> shared.keys().temporaryS3Secret(mac, request.getAccessKeyId(), key))
-        .flatMap(
-            secret ->
-                rows.credential(CredentialKind.WORKLOAD, key.binding())
-                    .map(binding -> new Signer(binding, secret)));
+        .flatMap(secret ->
+            rows.credential(CredentialKind.WORKLOAD, key.binding())
+                .map(binding -> new Signer(binding, secret)));
   }
 
   private String secret(RootGroupSnapshot rows, Credential key) {

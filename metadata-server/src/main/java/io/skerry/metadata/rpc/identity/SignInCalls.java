@@ -155,11 +155,10 @@ final class SignInCalls {
               new ConfirmSignIn.Browser(hash, request.getNote())));
       Credential session =
           SessionCalls.find(resolver.linearizableSnapshot(), hash)
-              .orElseThrow(
-                  () ->
-                      refusal(
-                          "Your account is suspended, because you are no longer a member of \"%s\""
-                              .formatted(settings.mapping().admission())));
+              .orElseThrow(() ->
+                  refusal(
+                      "Your account is suspended, because you are no longer a member of \"%s\""
+                          .formatted(settings.mapping().admission())));
       SessionCalls.audit("SignIn subject " + identity.subject(), session);
       return session;
     } catch (RpcException e) {

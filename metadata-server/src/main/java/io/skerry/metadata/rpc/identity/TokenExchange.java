@@ -70,12 +70,11 @@ final class TokenExchange {
             .read(root, view -> holder(view, request.getUser(), hash))
             .or(() -> renamedHolder(root, request.getUser(), hash))
             .filter(found -> found.token().isValidAt(now))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.TOKEN_REFUSED,
-                        "the access token is unknown, revoked or expired; create a new one with:"
-                            + " skerry token create access"));
+            .orElseThrow(() ->
+                new RpcException(
+                    ErrorCode.TOKEN_REFUSED,
+                    "the access token is unknown, revoked or expired; create a new one with:"
+                        + " skerry token create access"));
     return issue(holder.token(), holder.user().revokedAtMillis(), key, now);
   }
 
@@ -108,12 +107,11 @@ final class TokenExchange {
         rows.credential(CredentialKind.DEVICE, request.getDeviceId())
             .filter(it -> it.origin().isImported())
             .filter(it -> it.detail().equals(Credential.Device.of(keyHash)))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.TOKEN_REFUSED,
-                        "this device was revoked, or no mirror link has carried it to this site;"
-                            + " ask an administrator of this site for a join token"));
+            .orElseThrow(() ->
+                new RpcException(
+                    ErrorCode.TOKEN_REFUSED,
+                    "this device was revoked, or no mirror link has carried it to this site;"
+                        + " ask an administrator of this site for a join token"));
     return issue(device, rows.revokedAtMillis(Role.USER, device.name()), key, now);
   }
 

@@ -77,11 +77,10 @@ public final class LoadRanking {
     return all.entrySet().stream()
         .sorted(Comparator.comparingDouble(it -> -share(it.getValue())))
         .limit(limit)
-        .map(
-            it -> {
-              label.accept(it.getValue(), it.getKey());
-              return it.getValue().build();
-            })
+        .map(it -> {
+          label.accept(it.getValue(), it.getKey());
+          return it.getValue().build();
+        })
         .toList();
   }
 

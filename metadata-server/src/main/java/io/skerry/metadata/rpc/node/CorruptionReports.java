@@ -43,10 +43,9 @@ final class CorruptionReports {
     }
     List<ReplaceCorruptReplicas.Replica> reported =
         request.getCorruptList().stream()
-            .map(
-                corrupt ->
-                    new ReplaceCorruptReplicas.Replica(
-                        corrupt.getPg(), RequestMapper.chunk(corrupt.getChunk())))
+            .map(corrupt ->
+                new ReplaceCorruptReplicas.Replica(
+                    corrupt.getPg(), RequestMapper.chunk(corrupt.getChunk())))
             .toList();
     List<ReplaceCorruptReplicas.Replica> unrecorded =
         calls.readApplied(

@@ -50,12 +50,11 @@ final class DigestMessages {
         message.getQueryId(),
         new ChunkDigest(message.getCount(), message.getHigh(), message.getLow()),
         message.getChunksList().stream()
-            .map(
-                stored ->
-                    new DigestResult.StoredChunk(
-                        RequestMapper.chunk(stored.getChunk()),
-                        stored.getLength(),
-                        stored.getChecksum()))
+            .map(stored ->
+                new DigestResult.StoredChunk(
+                    RequestMapper.chunk(stored.getChunk()),
+                    stored.getLength(),
+                    stored.getChecksum()))
             .toList(),
         until);
   }

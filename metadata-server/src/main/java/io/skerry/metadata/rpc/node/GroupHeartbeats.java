@@ -95,11 +95,10 @@ final class GroupHeartbeats {
         .find(rows -> rows.node(request.getNode()))
         .filter(node -> node.role() == Role.STORAGE && identity.role() == Role.STORAGE)
         .filter(node -> node.name().equals(identity.name()))
-        .orElseThrow(
-            () ->
-                new RpcException(
-                    ErrorCode.ROLE_REFUSED,
-                    identity.principal() + " is not node " + request.getNode()));
+        .orElseThrow(() ->
+            new RpcException(
+                ErrorCode.ROLE_REFUSED,
+                identity.principal() + " is not node " + request.getNode()));
   }
 
   private static void checkLimits(GroupHeartbeatRequest request) {
@@ -121,12 +120,11 @@ final class GroupHeartbeats {
     }
     List<RejectSources.Source> reported =
         request.getRejectedList().stream()
-            .map(
-                it ->
-                    new RejectSources.Source(
-                        it.getNode(),
-                        it.getReplica().getPg(),
-                        RequestMapper.chunk(it.getReplica().getChunk())))
+            .map(it ->
+                new RejectSources.Source(
+                    it.getNode(),
+                    it.getReplica().getPg(),
+                    RequestMapper.chunk(it.getReplica().getChunk())))
             .toList();
     List<RejectSources.Source> sources =
         calls.readApplied(

@@ -376,13 +376,12 @@ public final class MembershipHandlers implements BindableService {
     }
     return probes
         .next(request.getName(), resolver.snapshot().nodes())
-        .map(
-            it ->
-                NodeAddress.newBuilder()
-                    .setNode(it.id())
-                    .setName(it.name())
-                    .setAddress(it.address())
-                    .build());
+        .map(it ->
+            NodeAddress.newBuilder()
+                .setNode(it.id())
+                .setName(it.name())
+                .setAddress(it.address())
+                .build());
   }
 
   private void addIfRecent(HeartbeatReply.Builder reply, String name, long revokedAtMillis) {

@@ -127,13 +127,12 @@ final class NodeTaskMessages {
     Optional<NodeTasks.Rebuild> plan =
         fetch
             .rebuild()
-            .or(
-                () ->
-                    fetch
-                        .origin()
-                        .filter(_ -> fetch.chunk().partOf().isPresent())
-                        .flatMap(origin -> origin.chunk().shardSet())
-                        .map(coded -> new NodeTasks.Rebuild(coded, List.of())));
+            .or(() ->
+                fetch
+                    .origin()
+                    .filter(_ -> fetch.chunk().partOf().isPresent())
+                    .flatMap(origin -> origin.chunk().shardSet())
+                    .map(coded -> new NodeTasks.Rebuild(coded, List.of())));
     if (plan.isPresent()) {
       NodeTasks.Rebuild rebuild = plan.get();
       task.setRebuild(

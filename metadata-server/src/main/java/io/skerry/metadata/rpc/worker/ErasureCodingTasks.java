@@ -123,13 +123,12 @@ final class ErasureCodingTasks {
         new Stripe(due.get().namespace().policy(), caller, allocation.session(), shards);
     return calls
         .readApplied(replica, view -> task(view, due.get().chunk().id(), stripe))
-        .map(
-            task ->
-                ClaimTaskReply.newBuilder()
-                    .setPending(true)
-                    .setLeaseMillis((int) ErasureCodingScheduler.LEASE.toMillis())
-                    .setEncode(task)
-                    .build());
+        .map(task ->
+            ClaimTaskReply.newBuilder()
+                .setPending(true)
+                .setLeaseMillis((int) ErasureCodingScheduler.LEASE.toMillis())
+                .setEncode(task)
+                .build());
   }
 
   /// The shards allocated to a worker's session under the erasure scheme of `policy`.
@@ -145,9 +144,8 @@ final class ErasureCodingTasks {
     // The request ID belongs to the allocation of the chunk. Unused shards end with the session.
     return redundancy
         .requiredScheme()
-        .map(
-            scheme ->
-                new AllocateStripe(caller, extents.getFirst().namespace(), scheme, allocation))
+        .map(scheme ->
+            new AllocateStripe(caller, extents.getFirst().namespace(), scheme, allocation))
         .map(command -> mutations.submitWithoutSession(replica, caller, command).outcome().chunks())
         .map(shards -> new Stripe(redundancy.policy(), caller, allocation.session(), shards));
   }
@@ -175,16 +173,13 @@ final class ErasureCodingTasks {
       return Optional.empty();
     }
     return withoutSource(view, stripe)
-        .map(
-            task ->
-                task.setSource(
-                        replies.readGrant(
-                            chunk.get(), stripe.caller(), group.get(), resolver.snapshot()))
-                    .setLength(chunk.get().length())
-                    .setCiphertextDigest(
-                        ByteString.copyFrom(chunk.get().ciphertextDigest().toBytes()))
-                    .addAllNodes(
-                        CapabilityIssuer.nodes(List.of(group.get()), resolver.snapshot())));
+        .map(task ->
+            task.setSource(
+                    replies.readGrant(
+                        chunk.get(), stripe.caller(), group.get(), resolver.snapshot()))
+                .setLength(chunk.get().length())
+                .setCiphertextDigest(ByteString.copyFrom(chunk.get().ciphertextDigest().toBytes()))
+                .addAllNodes(CapabilityIssuer.nodes(List.of(group.get()), resolver.snapshot())));
   }
 
   private Optional<EncodeTask.Builder> withoutSource(View view, Stripe stripe) {

@@ -107,13 +107,12 @@ final class PackTasks {
                     .getFirst(),
             now)
         .map(it -> calls.readApplied(replica, view -> task(view, it, caller)))
-        .map(
-            task ->
-                ClaimTaskReply.newBuilder()
-                    .setPending(true)
-                    .setLeaseMillis((int) PackScheduler.LEASE.toMillis())
-                    .setPack(task)
-                    .build());
+        .map(task ->
+            ClaimTaskReply.newBuilder()
+                .setPending(true)
+                .setLeaseMillis((int) PackScheduler.LEASE.toMillis())
+                .setPack(task)
+                .build());
   }
 
   private PackTask task(View view, PackScheduler.Assignment assignment, Caller caller) {
@@ -168,10 +167,8 @@ final class PackTasks {
         .ifPresent(source::setReplicas);
     chunk.shardSet().ifPresent(it -> source.setDataShards(it.scheme().data()));
     ErasureCodedChunks.shards(view, chunk)
-        .forEach(
-            shard ->
-                source.addShards(
-                    grant(view, shard.id(), shard.pg(), caller, groups).orElseThrow()));
+        .forEach(shard ->
+            source.addShards(grant(view, shard.id(), shard.pg(), caller, groups).orElseThrow()));
     chunk.copies().forEach(copy -> source.addCopies(PackMessages.toProto(copy.range())));
     return source.build();
   }
@@ -179,14 +176,13 @@ final class PackTasks {
   private Optional<ChunkGrant> grant(
       View view, ChunkId chunk, int pg, Caller caller, Map<Integer, PlacementGroup> groups) {
     return view.get(PlacementGroup.key(pg))
-        .map(
-            group -> {
-              groups.put(pg, group);
-              var access =
-                  new CapabilityIssuer.ChunkAccess(
-                      chunk, ChunkOperation.READ, caller.principal(), group.nodes());
-              return capabilities.grant(access, group, resolver.snapshot());
-            });
+        .map(group -> {
+          groups.put(pg, group);
+          var access =
+              new CapabilityIssuer.ChunkAccess(
+                  chunk, ChunkOperation.READ, caller.principal(), group.nodes());
+          return capabilities.grant(access, group, resolver.snapshot());
+        });
   }
 
   ReportPackReply report(ReportPackRequest request) {

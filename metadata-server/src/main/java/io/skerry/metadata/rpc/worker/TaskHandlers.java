@@ -180,11 +180,10 @@ public final class TaskHandlers implements BindableService {
     }
     return transcode
         .take(replica)
-        .map(
-            it ->
-                assignCompaction(
-                    new TaskContext(replica, caller, transcode.avoidingFullNodes(replica, request)),
-                    it));
+        .map(it ->
+            assignCompaction(
+                new TaskContext(replica, caller, transcode.avoidingFullNodes(replica, request)),
+                it));
   }
 
   private CompactionScheduler scheduler(GroupReplica replica) {
@@ -398,15 +397,14 @@ public final class TaskHandlers implements BindableService {
     }
     List<Extent> extents =
         messages.stream()
-            .map(
-                extent ->
-                    new Extent(
-                        location.namespace().id(),
-                        inode,
-                        RequestMapper.size(extent.getOffset()),
-                        RequestMapper.chunk(extent.getChunk()),
-                        extent.getChunkOffset(),
-                        extent.getLength()))
+            .map(extent ->
+                new Extent(
+                    location.namespace().id(),
+                    inode,
+                    RequestMapper.size(extent.getOffset()),
+                    RequestMapper.chunk(extent.getChunk()),
+                    extent.getChunkOffset(),
+                    extent.getLength()))
             .toList();
     assigned.requireAssigned(resolver.caller(), extents);
     return extents;

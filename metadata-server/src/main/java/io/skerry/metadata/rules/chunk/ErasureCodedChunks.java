@@ -83,12 +83,10 @@ public final class ErasureCodedChunks {
     return chunk.isPresent()
         && shards(state, chunk.get()).stream()
                 .filter(other -> !other.id().equals(shard.id()))
-                .filter(
-                    other ->
-                        holders(state, other).stream()
-                            .anyMatch(
-                                node ->
-                                    node != lostNode && !mayLackChunks(state, other.pg(), node)))
+                .filter(other ->
+                    holders(state, other).stream()
+                        .anyMatch(
+                            node -> node != lostNode && !mayLackChunks(state, other.pg(), node)))
                 .count()
             >= chunk.get().shardSet().orElseThrow().scheme().data();
   }
@@ -99,13 +97,12 @@ public final class ErasureCodedChunks {
     List<Integer> deleting = GarbageRows.deleters(state, chunk.id(), chunk.pg());
     return state.get(PlacementGroup.key(chunk.pg())).stream()
         .flatMap(group -> group.members().stream())
-        .filter(
-            member ->
-                switch (member.state()) {
-                  case FULL -> true;
-                  case MOVING -> chunk.epoch() < member.since();
-                  case BACKFILLING, LEAVING, SURPLUS -> false;
-                })
+        .filter(member ->
+            switch (member.state()) {
+              case FULL -> true;
+              case MOVING -> chunk.epoch() < member.since();
+              case BACKFILLING, LEAVING, SURPLUS -> false;
+            })
         .map(PlacementGroup.Member::node)
         .filter(node -> !deleting.contains(node) && !isMissing(state, node, chunk))
         .toList();

@@ -23,10 +23,8 @@ public final class StoragePressure {
   public static boolean isAnyNodeShort(StateReader state) {
     return state.scanAll(Node.all()).stream()
         .map(Node::space)
-        .anyMatch(
-            it ->
-                it.freeBytes()
-                    < it.capacityBytes() / RESERVE_DIVISOR + BlockLayout.MAX_CHUNK_BYTES);
+        .anyMatch(it ->
+            it.freeBytes() < it.capacityBytes() / RESERVE_DIVISOR + BlockLayout.MAX_CHUNK_BYTES);
   }
 
   /// Returns whether new data would have to go to a node that is short of space. A node with more
@@ -45,13 +43,12 @@ public final class StoragePressure {
       ClusterMap map, Namespace.Policy policy, ToLongFunction<Node.Space> free) {
     List<Node> nodes =
         map.nodes().stream()
-            .map(
-                it ->
-                    it.withState(
-                        it.up(),
-                        it.address(),
-                        new Node.Space(
-                            it.space().capacityBytes(), Math.max(0, free.applyAsLong(it.space())))))
+            .map(it ->
+                it.withState(
+                    it.up(),
+                    it.address(),
+                    new Node.Space(
+                        it.space().capacityBytes(), Math.max(0, free.applyAsLong(it.space())))))
             .toList();
     return Placement.hasCapacity(new ClusterMap(nodes, map.groups()), policy);
   }
@@ -71,9 +68,8 @@ public final class StoragePressure {
     return isShort(state.clusterMap(), policy, 0)
         && (state.counter(Counter.Kind.RECLAIMING_SPACE, 0) != 0
             || state.scanAll(Namespace.all()).stream()
-                .anyMatch(
-                    it ->
-                        hasEvictableHistory(state, it.id())
-                            && isShort(state.clusterMap(), it.policy(), 0)));
+                .anyMatch(it ->
+                    hasEvictableHistory(state, it.id())
+                        && isShort(state.clusterMap(), it.policy(), 0)));
   }
 }

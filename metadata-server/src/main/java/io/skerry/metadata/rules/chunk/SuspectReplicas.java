@@ -18,13 +18,12 @@ public final class SuspectReplicas {
     for (int node : group.nodes()) {
       state
           .get(MissingReplica.key(node, group.id(), chunk))
-          .ifPresent(
-              row -> {
-                suspect.add(node);
-                if (group.writers().contains(node)) {
-                  suspect.addAll(row.rejectedSources());
-                }
-              });
+          .ifPresent(row -> {
+            suspect.add(node);
+            if (group.writers().contains(node)) {
+              suspect.addAll(row.rejectedSources());
+            }
+          });
     }
     return suspect;
   }

@@ -38,10 +38,9 @@ public final class MacSecrets {
             state.scan(Token.all(), Integer.MAX_VALUE).stream()
                 .filter(it -> it.macVersion() <= previous && it.expiresAtMillis() > nowMillis),
             state.scanAll(Credential.of(CredentialKind.TOKEN)).stream()
-                .filter(
-                    it ->
-                        it.detail() instanceof Credential.AccessToken token
-                            && token.macVersion() <= previous)
+                .filter(it ->
+                    it.detail() instanceof Credential.AccessToken token
+                        && token.macVersion() <= previous)
                 .filter(it -> it.isValidAt(nowMillis) && !it.origin().isImported()))
         .toList();
   }

@@ -48,15 +48,14 @@ public record DentryChanges(List<Dentry> removed, List<Dentry> added) {
   public static DentryChanges of(Map<RowKey<?>, Optional<Row>> changed, StateReader before) {
     List<Dentry> removed = new ArrayList<>();
     List<Dentry> added = new ArrayList<>();
-    changed.forEach(
-        (key, row) -> {
-          Optional<Dentry> previous = before.get((RowKey<Dentry>) key);
-          Optional<Dentry> current = row.map(Dentry.class::cast);
-          if (!previous.map(Dentry::child).equals(current.map(Dentry::child))) {
-            previous.ifPresent(removed::add);
-            current.ifPresent(added::add);
-          }
-        });
+    changed.forEach((key, row) -> {
+      Optional<Dentry> previous = before.get((RowKey<Dentry>) key);
+      Optional<Dentry> current = row.map(Dentry.class::cast);
+      if (!previous.map(Dentry::child).equals(current.map(Dentry::child))) {
+        previous.ifPresent(removed::add);
+        current.ifPresent(added::add);
+      }
+    });
     return new DentryChanges(removed, added);
   }
 

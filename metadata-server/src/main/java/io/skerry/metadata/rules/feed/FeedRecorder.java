@@ -52,20 +52,18 @@ public final class FeedRecorder {
       boolean created = newInodes.contains(entry.child()) || wasUnlinked(before, entry);
       recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, principal);
     }
-    changed.forEach(
-        change ->
-            writerFor(change.inode().namespace())
-                .changed(overlay, change.kind(), change.inode(), principal));
+    changed.forEach(change ->
+        writerFor(change.inode().namespace())
+            .changed(overlay, change.kind(), change.inode(), principal));
   }
 
   /// Orders the added entries so that a move precedes a new entry under its former name.
   private static List<Dentry> whiteoutsLast(DentryChanges entries) {
     List<Dentry> ordered = new ArrayList<>(entries.added());
     ordered.sort(
-        Comparator.comparing(
-            entry ->
-                entry.type() == FileType.CHARACTER_DEVICE
-                    && sameName(entries.removed(), entry).isPresent()));
+        Comparator.comparing(entry ->
+            entry.type() == FileType.CHARACTER_DEVICE
+                && sameName(entries.removed(), entry).isPresent()));
     return ordered;
   }
 
@@ -202,21 +200,20 @@ public final class FeedRecorder {
   public List<Change> changes(StateReader state, long timeline) {
     List<Change> counters = new ArrayList<>();
     List<Change> batches = new ArrayList<>();
-    writers.forEach(
-        (namespace, writer) -> {
-          if (writer.eventCount() > 0) {
-            long previousLast = state.counter(Counter.Kind.FEED, namespace);
-            long last = previousLast + writer.eventCount();
-            counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
-            batches.add(new Change.Put(writer.batch(last)));
-            long previous = state.counter(Counter.Kind.FEED_TIMELINE, namespace);
-            if (timeline != 0 && timeline != previous) {
-              counters.add(
-                  new Change.Put(new Counter(Counter.Kind.FEED_TIMELINE, namespace, timeline)));
-              batches.add(new Change.Put(new FeedTimeline(namespace, previous, previousLast)));
-            }
-          }
-        });
+    writers.forEach((namespace, writer) -> {
+      if (writer.eventCount() > 0) {
+        long previousLast = state.counter(Counter.Kind.FEED, namespace);
+        long last = previousLast + writer.eventCount();
+        counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
+        batches.add(new Change.Put(writer.batch(last)));
+        long previous = state.counter(Counter.Kind.FEED_TIMELINE, namespace);
+        if (timeline != 0 && timeline != previous) {
+          counters.add(
+              new Change.Put(new Counter(Counter.Kind.FEED_TIMELINE, namespace, timeline)));
+          batches.add(new Change.Put(new FeedTimeline(namespace, previous, previousLast)));
+        }
+      }
+    });
     counters.addAll(batches);
     return counters;
   }

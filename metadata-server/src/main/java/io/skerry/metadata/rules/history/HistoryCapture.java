@@ -82,13 +82,9 @@ public final class HistoryCapture {
     } else {
       point = coverage.newest(key);
     }
-    point.ifPresent(
-        it ->
-            capture(
-                key,
-                it.generation(),
-                previous.filter(it::canContain),
-                current.filter(it::canContain)));
+    point.ifPresent(it ->
+        capture(
+            key, it.generation(), previous.filter(it::canContain), current.filter(it::canContain)));
   }
 
   private void capture(

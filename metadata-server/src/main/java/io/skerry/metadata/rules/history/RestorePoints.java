@@ -55,12 +55,11 @@ public final class RestorePoints {
 
   public static Optional<FileVersion> version(StateReader state, int namespace, long generation) {
     return resolve(state, RestorePointIndex.version(namespace, generation), FileVersion.class)
-        .or(
-            () ->
-                resolve(
-                    state,
-                    RestorePointIndex.permanentVersion(namespace, generation),
-                    FileVersion.class));
+        .or(() ->
+            resolve(
+                state,
+                RestorePointIndex.permanentVersion(namespace, generation),
+                FileVersion.class));
   }
 
   /// Returns up to `limit` file versions from a range of [RestorePointIndex#versions].

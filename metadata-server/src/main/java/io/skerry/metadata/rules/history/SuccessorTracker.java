@@ -96,16 +96,12 @@ public final class SuccessorTracker {
             .filter(it -> it.child().equals(last.id()))
             .findFirst()
             .map(VersionName::of)
-            .or(
-                () ->
-                    state
-                        .get(last.key())
-                        .filter(
-                            it ->
-                                !it.isDirectory()
-                                    && it.links() > 0
-                                    && !it.extras().name().isEmpty())
-                        .map(VersionName::of));
+            .or(() ->
+                state
+                    .get(last.key())
+                    .filter(
+                        it -> !it.isDirectory() && it.links() > 0 && !it.extras().name().isEmpty())
+                    .map(VersionName::of));
     for (Origin origin : origins(name, last.isDirectory(), 0)) {
       boolean needed =
           hasHistory(state, namespace, origin.name())
@@ -139,16 +135,13 @@ public final class SuccessorTracker {
     Optional<Dentry> entry = state.get(name.dentryKey(namespace));
     Optional<Snapshot> snapshot =
         RestorePoints.newestSnapshot(state, namespace)
-            .filter(
-                it ->
-                    it.covers(name.directory().value())
-                        && entry.filter(it::canContain).isPresent());
-    snapshot.ifPresent(
-        it ->
-            HistoryTables.insert(
-                state,
-                new HistoryRow(
-                    name.dentryKey(namespace), it.generation(), entry.map(Row.class::cast))));
+            .filter(it ->
+                it.covers(name.directory().value()) && entry.filter(it::canContain).isPresent());
+    snapshot.ifPresent(it ->
+        HistoryTables.insert(
+            state,
+            new HistoryRow(
+                name.dentryKey(namespace), it.generation(), entry.map(Row.class::cast))));
     return snapshot.isPresent();
   }
 

@@ -94,10 +94,9 @@ public final class SystemAttribute {
   private static boolean isBeingRestored(StateReader state, Caller caller, Inode inode) {
     return failover(state, caller, inode.namespace())
         .flatMap(it -> it.snapshots().recoveryPoint())
-        .flatMap(
-            it ->
-                RestorePoints.snapshotByName(
-                    state.forHistory(), inode.namespace(), new Name(it.snapshot())))
+        .flatMap(it ->
+            RestorePoints.snapshotByName(
+                state.forHistory(), inode.namespace(), new Name(it.snapshot())))
         .filter(it -> it.view() == inode.id().view())
         .isPresent();
   }

@@ -117,14 +117,13 @@ public final class TrashPermissions {
               /* inPlace= */ true,
               watermark));
     }
-    return parent.map(
-        ancestry ->
-            new Ancestry(
-                directory,
-                parent,
-                ancestry.role().through(state, caller, directory),
-                ancestry.inPlace() && directory.links() > 0,
-                Math.max(watermark, ancestry.watermark())));
+    return parent.map(ancestry ->
+        new Ancestry(
+            directory,
+            parent,
+            ancestry.role().through(state, caller, directory),
+            ancestry.inPlace() && directory.links() > 0,
+            Math.max(watermark, ancestry.watermark())));
   }
 
   private boolean isAllowed(Inode directory, int bits) {

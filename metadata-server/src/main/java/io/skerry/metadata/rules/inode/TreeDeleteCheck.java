@@ -54,13 +54,12 @@ public record TreeDeleteCheck(
     return previous
         .filter(it -> it.namespace == namespace && it.tree.equals(top.id()))
         .filter(it -> it.event >= state.counter(Counter.Kind.FEED_TRIMMED, namespace))
-        .orElseGet(
-            () ->
-                new TreeDeleteCheck(
-                    namespace,
-                    top.id(),
-                    state.counter(Counter.Kind.FEED, namespace),
-                    List.of(DirectoryCursor.at(top.id()))));
+        .orElseGet(() ->
+            new TreeDeleteCheck(
+                namespace,
+                top.id(),
+                state.counter(Counter.Kind.FEED, namespace),
+                List.of(DirectoryCursor.at(top.id()))));
   }
 
   public boolean isFinished(StateReader state) {

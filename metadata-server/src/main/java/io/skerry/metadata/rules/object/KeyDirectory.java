@@ -208,16 +208,15 @@ public final class KeyDirectory {
     pages.stream()
         .flatMap(it -> it.entries().stream())
         .filter(it -> last.isEmpty() || it.name().compareTo(last.get()) <= 0)
-        .forEach(
-            it ->
-                merged.merge(
-                    it.name(),
-                    it,
-                    (first, second) ->
-                        new Entry(
-                            first.name(),
-                            first.live().or(second::live),
-                            first.versioned() || second.versioned())));
+        .forEach(it ->
+            merged.merge(
+                it.name(),
+                it,
+                (first, second) ->
+                    new Entry(
+                        first.name(),
+                        first.live().or(second::live),
+                        first.versioned() || second.versioned())));
     return new Page(List.copyOf(merged.values()), last.isPresent());
   }
 

@@ -135,14 +135,12 @@ public final class Denials {
     return acl.stream()
         .filter(Share.Grantee.user(caller.uid())::isNamedBy)
         .findFirst()
-        .or(
-            () ->
-                acl.stream()
-                    .filter(it -> it.tag() != Acl.Tag.USER)
-                    .filter(
-                        it ->
-                            caller.isInGroup(it.tag() == Acl.Tag.GROUP ? it.id() : ownership.gid()))
-                    .max(Comparator.comparingInt(it -> it.permissions() & bits)));
+        .or(() ->
+            acl.stream()
+                .filter(it -> it.tag() != Acl.Tag.USER)
+                .filter(
+                    it -> caller.isInGroup(it.tag() == Acl.Tag.GROUP ? it.id() : ownership.gid()))
+                .max(Comparator.comparingInt(it -> it.permissions() & bits)));
   }
 
   private static String modeGives(int mode, String whom, int bits) {

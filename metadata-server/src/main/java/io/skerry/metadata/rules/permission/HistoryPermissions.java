@@ -132,13 +132,11 @@ public final class HistoryPermissions {
     }
     return version.names().stream()
         .map(VersionName::directory)
-        .allMatch(
-            directory ->
-                canSearch(version.namespace(), directory)
-                    && (refusing.isEmpty()
-                        || (then.extras().acl() != 0
-                            && ancestors(state.forHistory(), then, directory)
-                                .containsAll(refusing))));
+        .allMatch(directory ->
+            canSearch(version.namespace(), directory)
+                && (refusing.isEmpty()
+                    || (then.extras().acl() != 0
+                        && ancestors(state.forHistory(), then, directory).containsAll(refusing))));
   }
 
   /// Checks the present permissions of an inode in a snapshot and those of its successors.
@@ -174,10 +172,9 @@ public final class HistoryPermissions {
     Inode original = present(namespace, id).orElseThrow();
     boolean owner = Permissions.isOwnerOrSuperuser(caller, original);
     return names.stream()
-        .allMatch(
-            name ->
-                allows(search(namespace, generation).find(name, original.type()), id, owner, bits)
-                    && (owner || canSearchSuccessors(namespace, generation, name.directory())));
+        .allMatch(name ->
+            allows(search(namespace, generation).find(name, original.type()), id, owner, bits)
+                && (owner || canSearchSuccessors(namespace, generation, name.directory())));
   }
 
   /// Checks the successors of a directory and of its ancestors.
@@ -298,11 +295,10 @@ public final class HistoryPermissions {
     boolean linked = links.size() > MAX_LINKS_TRIED || links.stream().anyMatch(PathAccess::linked);
     boolean owner = Permissions.isOwnerOrSuperuser(caller, inode);
     return links.stream()
-        .anyMatch(
-            path ->
-                path.role().at(caller, inode).isReachable()
-                    && (path.complete() || owner)
-                    && (path.linked() || !linked));
+        .anyMatch(path ->
+            path.role().at(caller, inode).isReachable()
+                && (path.complete() || owner)
+                && (path.linked() || !linked));
   }
 
   /// Returns the paths to the directories that contain an inode.

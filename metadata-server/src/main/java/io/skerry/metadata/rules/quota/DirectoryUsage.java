@@ -140,21 +140,20 @@ public final class DirectoryUsage {
   private void chargeInodes() {
     overlay
         .changed(Table.INODE)
-        .forEach(
-            (key, row) -> {
-              Optional<Inode> previous = before.get((RowKey<Inode>) key);
-              Optional<Inode> current = row.map(Inode.class::cast);
-              if (quota(previous) == quota(current)) {
-                return;
-              }
-              previous.ifPresent(inode -> add(inode, 0, -1));
-              current.ifPresent(inode -> add(inode, 0, 1));
-              if (previous.isPresent() && current.isPresent()) {
-                moved.add(current.get().id());
-                add(previous.get(), -bytes(before, previous.get()), 0);
-                add(current.get(), bytes(overlay, current.get()), 0);
-              }
-            });
+        .forEach((key, row) -> {
+          Optional<Inode> previous = before.get((RowKey<Inode>) key);
+          Optional<Inode> current = row.map(Inode.class::cast);
+          if (quota(previous) == quota(current)) {
+            return;
+          }
+          previous.ifPresent(inode -> add(inode, 0, -1));
+          current.ifPresent(inode -> add(inode, 0, 1));
+          if (previous.isPresent() && current.isPresent()) {
+            moved.add(current.get().id());
+            add(previous.get(), -bytes(before, previous.get()), 0);
+            add(current.get(), bytes(overlay, current.get()), 0);
+          }
+        });
   }
 
   private static long quota(Optional<Inode> inode) {
@@ -172,11 +171,10 @@ public final class DirectoryUsage {
   private void chargeExtents() {
     overlay
         .changed(Table.EXTENT)
-        .forEach(
-            (key, row) -> {
-              row.map(Extent.class::cast).ifPresent(extent -> add(extent, 1));
-              before.get((RowKey<Extent>) key).ifPresent(extent -> add(extent, -1));
-            });
+        .forEach((key, row) -> {
+          row.map(Extent.class::cast).ifPresent(extent -> add(extent, 1));
+          before.get((RowKey<Extent>) key).ifPresent(extent -> add(extent, -1));
+        });
   }
 
   private void add(Extent extent, int sign) {

@@ -72,9 +72,8 @@ public final class QuotaTrees {
     long from = inode.extras().quota();
     return state
         .get(DirectoryQuota.key(inode.namespace(), new InodeId(scanning)))
-        .filter(
-            row ->
-                (from == scanning && to == row.outer()) || (from == row.outer() && to == scanning))
+        .filter(row ->
+            (from == scanning && to == row.outer()) || (from == row.outer() && to == scanning))
         .isPresent();
   }
 

@@ -69,9 +69,8 @@ public final class RevocationRecorder {
     for (RowKey<?> key : keys) {
       state
           .before(key)
-          .filter(
-              row ->
-                  !(signOut && row instanceof Credential it && it.kind() == CredentialKind.SESSION))
+          .filter(row ->
+              !(signOut && row instanceof Credential it && it.kind() == CredentialKind.SESSION))
           .ifPresent(row -> recorder.compare(row, state.get(key).orElse(null)));
       if (key.table() == Table.MASTER_KEY) {
         recorder.add("skerry key rotate --master");

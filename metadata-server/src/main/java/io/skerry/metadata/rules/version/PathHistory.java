@@ -64,10 +64,9 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
               // A share or scope can lie below a directory that the caller may not search.
               .filter(it -> caller.grants().dependOnPath() || permissions.canSearch(namespace, it))
               .flatMap(it -> permissions.present(namespace, it).stream())
-              .filter(
-                  it ->
-                      perOwner.merge(it.ownership().uid(), 1, Integer::sum)
-                          <= DeletedDirectories.MAX_PER_NAME + 1)
+              .filter(it ->
+                  perOwner.merge(it.ownership().uid(), 1, Integer::sum)
+                      <= DeletedDirectories.MAX_PER_NAME + 1)
               .map(Inode::id)
               .toList();
     }
@@ -80,9 +79,8 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
     Optional<InodeId> linked =
         state
             .get(Dentry.key(step.namespace(), step.base(), name))
-            .flatMap(
-                it ->
-                    it.type() == FileType.DIRECTORY ? Optional.of(it.child()) : follow(walk, step));
+            .flatMap(it ->
+                it.type() == FileType.DIRECTORY ? Optional.of(it.child()) : follow(walk, step));
     var deleted = DeletedDentry.of(step.namespace(), step.base().value(), name);
     return Stream.concat(
         linked.stream(), state.scanAll(deleted).stream().map(DeletedDentry::child));

@@ -182,11 +182,10 @@ public final class VersionRetention {
   public boolean canRemove(Caller caller, DeleteMarker marker) {
     return new HistoryPermissions(state, caller)
         .present(namespace, marker.name().directory())
-        .filter(
-            it ->
-                marker.uid() == caller.uid()
-                    ? Permissions.isAllowed(state, caller, it, Permissions.WRITE)
-                    : canRemoveAll(caller, it))
+        .filter(it ->
+            marker.uid() == caller.uid()
+                ? Permissions.isAllowed(state, caller, it, Permissions.WRITE)
+                : canRemoveAll(caller, it))
         .isPresent();
   }
 

@@ -303,11 +303,10 @@ final class AccountImportTest {
     var device =
         new Credential(
             "01", Role.ADMIN, "ops", 1, Credential.NEVER, terms, Credential.Device.of("00"));
-    second.ok(
-        state -> {
-          state.put(device);
-          return Outcome.done();
-        });
+    second.ok(state -> {
+      state.put(device);
+      return Outcome.done();
+    });
     third.create("carol");
     third.sendTo(second);
     second.excluded = Set.of("local", "carol");
@@ -315,14 +314,13 @@ final class AccountImportTest {
     List<CarriedAccount> forged =
         second.export(first).stream()
             .filter(it -> !it.isGroup())
-            .map(
-                it ->
-                    new CarriedAccount(
-                        it.id(),
-                        it.keys(),
-                        it.origin(),
-                        0,
-                        it.history().withLife(8).withRevokedAt(tick())))
+            .map(it ->
+                new CarriedAccount(
+                    it.id(),
+                    it.keys(),
+                    it.origin(),
+                    0,
+                    it.history().withLife(8).withRevokedAt(tick())))
             .toList();
     assertEquals(4, second.receive(first, forged).size());
     assertEquals(before, second.store.scanAll(User.all()));

@@ -105,10 +105,9 @@ class CommandSequenceTest {
       var outcome = (Outcome.Done) combined.execute(submission(steps));
       assertEquals(expected, CommandSequence.stepOutcomes(outcome), "seed " + seed);
       List<Change> changes = combined.changes();
-      changes.removeIf(
-          it ->
-              it instanceof Change.Put put
-                  && (put.row() instanceof OutcomeRecord || put.row() instanceof Session));
+      changes.removeIf(it ->
+          it instanceof Change.Put put
+              && (put.row() instanceof OutcomeRecord || put.row() instanceof Session));
       assertEquals(single.changes(), changes, "seed " + seed);
     }
     assertTrue(seen.containsAll(Set.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.NOT_PERMITTED)));

@@ -269,12 +269,11 @@ final class WriteDelegationTest {
 
   @Test
   void fsckFindsOrphanedRows() {
-    fixture.runOk(
-        state -> {
-          state.delete(Session.key(session));
-          state.put(UsedInodes.emptyPage(NAMESPACE, held.id() + 1, 1));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.delete(Session.key(session));
+      state.put(UsedInodes.emptyPage(NAMESPACE, held.id() + 1, 1));
+      return Outcome.done();
+    });
 
     assertEquals(2, new FsckScan(fixture.store()).step(Integer.MAX_VALUE).size());
   }

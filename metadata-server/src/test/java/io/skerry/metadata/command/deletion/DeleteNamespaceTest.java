@@ -54,11 +54,10 @@ class DeleteNamespaceTest {
   }
 
   private void change(Consumer<Overlay> change) {
-    fixture.runOk(
-        state -> {
-          change.accept(state);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      change.accept(state);
+      return Outcome.done();
+    });
   }
 
   private void add(String content) {

@@ -88,14 +88,13 @@ public final class PurgeCheck {
 
   private List<Row> leftovers() {
     return store.rows().stream()
-        .filter(
-            row ->
-                switch (row) {
-                  case Counter counter -> counter.scope() != 0;
-                  case Chunk chunk -> chunk.liveBytes() > 0;
-                  case DerivedRow _ -> false; // fsck has matched it with its source
-                  default -> !SHARED.contains(row.key().table());
-                })
+        .filter(row ->
+            switch (row) {
+              case Counter counter -> counter.scope() != 0;
+              case Chunk chunk -> chunk.liveBytes() > 0;
+              case DerivedRow _ -> false; // fsck has matched it with its source
+              default -> !SHARED.contains(row.key().table());
+            })
         .limit(50)
         .toList();
   }

@@ -302,11 +302,10 @@ class CommitFileTest {
   void handleWithoutOpenCountSurvivesClose() {
     long bobSession = fixture.openSession(BOB);
     chmod(0666);
-    fixture.runOk(
-        state -> {
-          state.put(Allocation.handle(bobSession, NAMESPACE, file.id()));
-          return Outcome.done(0L);
-        });
+    fixture.runOk(state -> {
+      state.put(Allocation.handle(bobSession, NAMESPACE, file.id()));
+      return Outcome.done(0L);
+    });
     assertTrue(openRequiresClose(BOB, bobSession));
 
     fixture.runOk(new CloseForWrite(BOB, bobSession, NAMESPACE, List.of(file.id())));

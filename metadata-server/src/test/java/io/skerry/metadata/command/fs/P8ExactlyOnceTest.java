@@ -251,11 +251,10 @@ class P8ExactlyOnceTest {
             ALICE,
             2,
             1,
-            MetadataFixture.fileChange(
-                state -> {
-                  state.put(new Session(99, "user/nobody", 0, 0));
-                  throw new IllegalStateException("injected failure");
-                }));
+            MetadataFixture.fileChange(state -> {
+              state.put(new Session(99, "user/nobody", 0, 0));
+              throw new IllegalStateException("injected failure");
+            }));
 
     assertThrows(IllegalStateException.class, () -> batch.execute(failing));
     assertEquals(rows, batch.rows());

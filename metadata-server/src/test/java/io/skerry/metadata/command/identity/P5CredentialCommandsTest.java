@@ -215,13 +215,12 @@ class P5CredentialCommandsTest {
   void tokensAreLimitedByExpiryAndCount() {
     assertRejected(
         ErrorCode.INVALID_ARGUMENT, new CreateCredential(ALICE, token("alice", "", 9, 9)));
-    runOk(
-        state -> {
-          for (int i = 0; i < CreateCredential.MAX_TOKENS; i++) {
-            state.put(token("alice", "", 500, 900));
-          }
-          return Outcome.done();
-        });
+    runOk(state -> {
+      for (int i = 0; i < CreateCredential.MAX_TOKENS; i++) {
+        state.put(token("alice", "", 500, 900));
+      }
+      return Outcome.done();
+    });
     assertRejected(
         ErrorCode.QUOTA_EXCEEDED, new CreateCredential(ALICE, token("alice", "", 899, 1_000)));
     create(ALICE, key("alice", TokenScope.FULL, ""));
@@ -279,11 +278,10 @@ class P5CredentialCommandsTest {
 
   @Test
   void keyWrappedBeforeAMasterKeyRotationIsRetried() {
-    runOk(
-        state -> {
-          state.put(new ActiveMasterKey(2, "next", 1));
-          return Outcome.done();
-        });
+    runOk(state -> {
+      state.put(new ActiveMasterKey(2, "next", 1));
+      return Outcome.done();
+    });
     assertRejected(ErrorCode.RETRY, new CreateCredential(ALICE, key("alice", TokenScope.FULL, "")));
   }
 

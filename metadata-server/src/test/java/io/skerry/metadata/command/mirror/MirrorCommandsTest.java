@@ -396,11 +396,10 @@ class MirrorCommandsTest {
   }
 
   private void put(Row row) {
-    fixture.runOk(
-        state -> {
-          state.put(row);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(row);
+      return Outcome.done();
+    });
   }
 
   @Test

@@ -92,11 +92,10 @@ class ReplicaRulesTest {
 
   private void become(Role role) {
     Mirror changed = link().withConfig(link().config().withRole(role, 2), Mirror.Promotion.NONE);
-    fixture.runOk(
-        state -> {
-          state.put(changed);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(changed);
+      return Outcome.done();
+    });
   }
 
   private void endRound() {

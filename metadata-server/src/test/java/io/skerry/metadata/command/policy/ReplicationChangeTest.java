@@ -50,12 +50,11 @@ class ReplicationChangeTest {
 
   private List<String> groups() {
     return state.scanAll(PlacementGroup.all()).stream()
-        .map(
-            it ->
-                it.replicas()
-                    + " "
-                    + (it.sites().isUnconstrained() ? "anywhere" : it.sites())
-                    + (it.closed() ? " closed" : ""))
+        .map(it ->
+            it.replicas()
+                + " "
+                + (it.sites().isUnconstrained() ? "anywhere" : it.sites())
+                + (it.closed() ? " closed" : ""))
         .toList();
   }
 

@@ -54,17 +54,16 @@ class ReconcileReplicasTest {
     PlacementGroup group = fixture.store().get(PlacementGroup.key(pg)).orElseThrow();
     List<ChunkReceipt> receipts =
         group.nodes().stream()
-            .map(
-                node ->
-                    new ChunkReceipt(
-                        MetadataFixture.INCARNATION,
-                        pg,
-                        group.epoch(),
-                        node,
-                        id,
-                        100,
-                        7,
-                        node.equals(group.nodes().getFirst()) ? forwarded : CiphertextDigest.NONE))
+            .map(node ->
+                new ChunkReceipt(
+                    MetadataFixture.INCARNATION,
+                    pg,
+                    group.epoch(),
+                    node,
+                    id,
+                    100,
+                    7,
+                    node.equals(group.nodes().getFirst()) ? forwarded : CiphertextDigest.NONE))
             .toList();
     Inode file = fixture.createFile(MetadataFixture.ALICE, path, 0644);
     fixture.runOk(

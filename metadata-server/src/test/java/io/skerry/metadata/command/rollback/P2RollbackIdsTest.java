@@ -56,13 +56,12 @@ class P2RollbackIdsTest {
       ids.add("key " + fixture.allocateFileKeys(ALICE, fixture.openSession(ALICE), 1));
       ids.add("session " + fixture.openSession(ALICE));
       Name name = new Name(prefix + i);
-      fixture.runOk(
-          state -> {
-            Snapshot snapshot =
-                RestorePoints.createSnapshot(state, MetadataFixture.NAMESPACE, name, "alice", 1);
-            ids.addAll(List.of("view " + snapshot.view(), "generation " + snapshot.generation()));
-            return Outcome.done();
-          });
+      fixture.runOk(state -> {
+        Snapshot snapshot =
+            RestorePoints.createSnapshot(state, MetadataFixture.NAMESPACE, name, "alice", 1);
+        ids.addAll(List.of("view " + snapshot.view(), "generation " + snapshot.generation()));
+        return Outcome.done();
+      });
     }
     return ids;
   }

@@ -43,11 +43,10 @@ class P5RollbackRevocationsTest {
   }
 
   private static void put(MetadataFixture fixture, Row row) {
-    fixture.runOk(
-        state -> {
-          state.put(row);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(row);
+      return Outcome.done();
+    });
   }
 
   private RecordRollback proof() {

@@ -115,11 +115,10 @@ class SnapshotCommandsTest {
             new RenameSnapshot(BOB, NAMESPACE, A, B),
             new DeleteSnapshot(BOB, NAMESPACE, B));
     changes.forEach(it -> fixture.assertRejected(ErrorCode.PERMISSION_DENIED, it));
-    fixture.runOk(
-        state -> {
-          state.put(namespace().withRoles(Roles.OPEN.withUser(BOB.uid(), NamespaceRole.OWNER)));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(namespace().withRoles(Roles.OPEN.withUser(BOB.uid(), NamespaceRole.OWNER)));
+      return Outcome.done();
+    });
     changes.forEach(fixture::runOk);
     assertNames("c");
   }

@@ -29,9 +29,8 @@ final class GrantIndexTest {
   private final Map<Grant, Long> model = new HashMap<>();
   private final List<Lease> leases =
       LongStream.range(0, 4)
-          .mapToObj(
-              number ->
-                  new Lease(number, new DelegationClient(1, number, "alice", new NoOpChannel()), 0))
+          .mapToObj(number ->
+              new Lease(number, new DelegationClient(1, number, "alice", new NoOpChannel()), 0))
           .toList();
 
   @Test

@@ -141,11 +141,10 @@ final class SimulatedClient {
 
   /// Breaks the stream. The client detects the failure after a delay.
   void disconnect() {
-    stream.ifPresent(
-        it -> {
-          it.broken = true;
-          time.within(3_000, () -> receive(() -> onStreamLost(it)));
-        });
+    stream.ifPresent(it -> {
+      it.broken = true;
+      time.within(3_000, () -> receive(() -> onStreamLost(it)));
+    });
   }
 
   private void receive(Runnable message) {
@@ -200,19 +199,18 @@ final class SimulatedClient {
     }
 
     void begin() {
-      sendToServer(
-          () -> {
-            if (!server.isLeader()) {
-              sendToClient(() -> onStreamLost(this));
-              return;
-            }
-            DelegationClient client =
-                new DelegationClient(
-                    MetadataFixture.NAMESPACE, session, MetadataFixture.ADMIN.principal(), this);
-            OptionalLong started = server.table().startLease(client);
-            started.ifPresent(it -> leaseId = it);
-            sendToClient(() -> started.ifPresentOrElse(this::onStarted, () -> onStreamLost(this)));
-          });
+      sendToServer(() -> {
+        if (!server.isLeader()) {
+          sendToClient(() -> onStreamLost(this));
+          return;
+        }
+        DelegationClient client =
+            new DelegationClient(
+                MetadataFixture.NAMESPACE, session, MetadataFixture.ADMIN.principal(), this);
+        OptionalLong started = server.table().startLease(client);
+        started.ifPresent(it -> leaseId = it);
+        sendToClient(() -> started.ifPresentOrElse(this::onStarted, () -> onStreamLost(this)));
+      });
     }
 
     private void onStarted(long grantedLease) {
@@ -225,13 +223,11 @@ final class SimulatedClient {
 
     void renew() {
       long sent = time.nanos();
-      sendToServer(
-          () -> {
-            if (server.isLeader()
-                && server.table().renew(leaseId) == DelegationTable.Renewal.RENEWED) {
-              sendToClient(() -> onRenewed(sent + HALF_LEASE_NANOS));
-            }
-          });
+      sendToServer(() -> {
+        if (server.isLeader() && server.table().renew(leaseId) == DelegationTable.Renewal.RENEWED) {
+          sendToClient(() -> onRenewed(sent + HALF_LEASE_NANOS));
+        }
+      });
     }
 
     private void onRenewed(long until) {
@@ -247,14 +243,13 @@ final class SimulatedClient {
 
     @Override
     public void recall(long recall, List<Long> inodes) {
-      sendToClient(
-          () -> {
-            recallsDuringRequests.forEach(recalled -> recalled.addAll(inodes));
-            cache
-                .values()
-                .removeIf(cached -> cached.invalidationKeys().stream().anyMatch(inodes::contains));
-            sendToServer(() -> server.table().acknowledgeRecall(leaseId, recall));
-          });
+      sendToClient(() -> {
+        recallsDuringRequests.forEach(recalled -> recalled.addAll(inodes));
+        cache
+            .values()
+            .removeIf(cached -> cached.invalidationKeys().stream().anyMatch(inodes::contains));
+        sendToServer(() -> server.table().acknowledgeRecall(leaseId, recall));
+      });
     }
 
     @Override

@@ -32,17 +32,14 @@ final class HistoryEvictionPlannerTest {
 
   /// Sets the space beyond the one chunk that a node needs to accept writes.
   private void setFreeBytes(long free) {
-    fixture.runOk(
-        state -> {
-          state
-              .scanAll(Node.all())
-              .forEach(
-                  it ->
-                      state.put(
-                          it.withState(
-                              true, it.address(), new Node.Space(CAPACITY, CHUNK_BYTES + free))));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state
+          .scanAll(Node.all())
+          .forEach(it ->
+              state.put(
+                  it.withState(true, it.address(), new Node.Space(CAPACITY, CHUNK_BYTES + free))));
+      return Outcome.done();
+    });
   }
 
   private HistoryEvictionPlanner planner() {

@@ -49,14 +49,12 @@ class P6RelocationTest {
     assertEquals(List.of(), cluster.fsck());
     assertTrue(cluster.referenced().stream().allMatch(cluster::isComplete));
     Namespace namespace = cluster.namespace();
-    cluster.disks.forEach(
-        (node, disk) -> {
-          for (Replica replica : disk) {
-            PlacementGroup group =
-                cluster.rows().get(PlacementGroup.key(replica.pg())).orElseThrow();
-            assertTrue(Relocations.suits(group, namespace), () -> replica + " on node " + node);
-          }
-        });
+    cluster.disks.forEach((node, disk) -> {
+      for (Replica replica : disk) {
+        PlacementGroup group = cluster.rows().get(PlacementGroup.key(replica.pg())).orElseThrow();
+        assertTrue(Relocations.suits(group, namespace), () -> replica + " on node " + node);
+      }
+    });
     assertTrue(
         namespace.policy().sites().isUnconstrained()
             || cluster.rows().all(InlineBytes.class).isEmpty());
@@ -216,16 +214,15 @@ class P6RelocationTest {
     Pack pack =
         new Pack(ChunkId.of(1, 1, 1), 1, NAMESPACE, Pack.State.STORED, Pack.Content.NONE, 0, 0);
     Chunk chunk = cluster.rows().get(Chunk.key(id)).orElseThrow();
-    cluster.fixture.runOk(
-        state -> {
-          state.put(pack);
-          state.put(chunk.withCopy(new StoredCopy(new PackRange(1, pack.id(), 0, 10), false)));
-          for (int node : state.get(PlacementGroup.key(chunk.pg())).orElseThrow().nodes()) {
-            cluster.disk(node).remove(new Replica(chunk.pg(), id));
-            state.put(new MissingReplica(node, chunk.pg(), id, /* replace= */ true));
-          }
-          return new RecordPackRepair(0, pack.id(), Pack.Content.NONE, List.of(id)).execute(state);
-        });
+    cluster.fixture.runOk(state -> {
+      state.put(pack);
+      state.put(chunk.withCopy(new StoredCopy(new PackRange(1, pack.id(), 0, 10), false)));
+      for (int node : state.get(PlacementGroup.key(chunk.pg())).orElseThrow().nodes()) {
+        cluster.disk(node).remove(new Replica(chunk.pg(), id));
+        state.put(new MissingReplica(node, chunk.pg(), id, /* replace= */ true));
+      }
+      return new RecordPackRepair(0, pack.id(), Pack.Content.NONE, List.of(id)).execute(state);
+    });
     return cluster.rows().get(Chunk.key(id)).orElseThrow();
   }
 

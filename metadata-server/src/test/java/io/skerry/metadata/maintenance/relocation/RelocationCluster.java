@@ -193,12 +193,10 @@ final class RelocationCluster {
     var request = new AllocationRequest(session, 0, 0, List.of(), 0);
     List<ChunkId> shards =
         fixture
-            .runOk(
-                state ->
-                    new Outcome.Done(
-                        List.of(),
-                        new ChunkAllocation(state, ALICE)
-                            .allocateStripe(NAMESPACE, SCHEME, request)))
+            .runOk(state ->
+                new Outcome.Done(
+                    List.of(),
+                    new ChunkAllocation(state, ALICE).allocateStripe(NAMESPACE, SCHEME, request)))
             .chunks();
     CommitErasureCoding commit =
         fixture.commitShards(

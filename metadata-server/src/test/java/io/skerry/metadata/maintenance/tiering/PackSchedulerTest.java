@@ -50,37 +50,31 @@ class PackSchedulerTest {
   private long now = 1_000 * MINUTE;
 
   private void change(Consumer<Overlay> change) {
-    fixture.runOk(
-        state -> {
-          change.accept(state);
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      change.accept(state);
+      return Outcome.done();
+    });
   }
 
   private void changeNamespace(UnaryOperator<Namespace> change) {
-    change(
-        state ->
-            state.put(
-                change.apply(state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow())));
+    change(state ->
+        state.put(change.apply(state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow())));
   }
 
   private void enableTiering(Duration keepLocal) {
-    changeNamespace(
-        it ->
-            it.withTiering(Optional.of(new Namespace.Tiering(1, "cold", Optional.of(keepLocal)))));
+    changeNamespace(it ->
+        it.withTiering(Optional.of(new Namespace.Tiering(1, "cold", Optional.of(keepLocal)))));
   }
 
   private void write(int count, int length) {
-    change(
-        state -> {
-          for (int i = 0; i < count; i++) {
-            ChunkId id =
-                ChunkId.of(MetadataFixture.INCARNATION, 1, state.next(Counter.Kind.CHUNK, 0));
-            state.put(
-                new Chunk(id, MetadataFixture.NAMESPACE, pg, 1, 1, length, 0, length)
-                    .withCommitTime(now));
-          }
-        });
+    change(state -> {
+      for (int i = 0; i < count; i++) {
+        ChunkId id = ChunkId.of(MetadataFixture.INCARNATION, 1, state.next(Counter.Kind.CHUNK, 0));
+        state.put(
+            new Chunk(id, MetadataFixture.NAMESPACE, pg, 1, 1, length, 0, length)
+                .withCommitTime(now));
+      }
+    });
   }
 
   private void importBackup(long version, Backup... backups) {
@@ -226,20 +220,13 @@ class PackSchedulerTest {
 
   @Test
   void aListingReachesAllPacksOfAnEmptyStore() {
-    change(
-        state -> {
-          for (int i = 1; i <= 2_500; i++) {
-            state.put(
-                new Pack(
-                    ChunkId.of(1, 1, i),
-                    1,
-                    1,
-                    Pack.State.STORED,
-                    new Pack.Content(1, "", ""),
-                    0,
-                    0));
-          }
-        });
+    change(state -> {
+      for (int i = 1; i <= 2_500; i++) {
+        state.put(
+            new Pack(
+                ChunkId.of(1, 1, i), 1, 1, Pack.State.STORED, new Pack.Content(1, "", ""), 0, 0));
+      }
+    });
     Set<ChunkId> suspects = new HashSet<>();
     for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
       PackListing page = PackListing.of(fixture.store(), 1, 1, after.get(), List.of());

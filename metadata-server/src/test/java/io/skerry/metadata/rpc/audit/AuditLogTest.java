@@ -88,10 +88,9 @@ class AuditLogTest {
             ALL.toBuilder().setText("SetShare Unlink").build(), List.of(),
             ALL.toBuilder().setSinceMicros(second).build(), List.of("Join", "Unlink al"),
             ALL.toBuilder().setUntilMicros(second).build(), List.of("SetShare /Team/a%20b"))
-        .forEach(
-            (request, expected) ->
-                assertEquals(
-                    expected, actions(log.search(request).getRecordsList()), request::toString));
+        .forEach((request, expected) ->
+            assertEquals(
+                expected, actions(log.search(request).getRecordsList()), request::toString));
   }
 
   @Test

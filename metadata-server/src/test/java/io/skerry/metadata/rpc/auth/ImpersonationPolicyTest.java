@@ -30,20 +30,18 @@ final class ImpersonationPolicyTest {
 
   private static RootGroupSnapshot snapshot() {
     MetadataFixture fixture = new MetadataFixture();
-    fixture.runOk(
-        state -> {
-          List.of(
-                  LOCAL,
-                  MOUNTER,
-                  new User("other", 1500, 1500, List.of()),
-                  new User("alice", 1000 ^ SHIFT, 77, List.of()))
-              .forEach(state::put);
-          state.put(LinkedAccount.reserved(1001, List.of(new AccountKey(false, "a", 1001))));
-          state.put(
-              LinkedAccount.reserved(1000 ^ SHIFT, List.of(new AccountKey(false, "a", 1000))));
-          state.put(LinkedAccount.reserved(77, List.of(new AccountKey(true, "a", 1000))));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      List.of(
+              LOCAL,
+              MOUNTER,
+              new User("other", 1500, 1500, List.of()),
+              new User("alice", 1000 ^ SHIFT, 77, List.of()))
+          .forEach(state::put);
+      state.put(LinkedAccount.reserved(1001, List.of(new AccountKey(false, "a", 1001))));
+      state.put(LinkedAccount.reserved(1000 ^ SHIFT, List.of(new AccountKey(false, "a", 1000))));
+      state.put(LinkedAccount.reserved(77, List.of(new AccountKey(true, "a", 1000))));
+      return Outcome.done();
+    });
     return new RootGroupSnapshot(1, fixture.store());
   }
 

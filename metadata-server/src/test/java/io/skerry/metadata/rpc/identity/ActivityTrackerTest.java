@@ -68,13 +68,12 @@ class ActivityTrackerTest {
 
   private List<String> report(boolean stored) {
     List<String> sent = new ArrayList<>();
-    tracker.report(
-        request -> {
-          request
-              .getActivitiesList()
-              .forEach(it -> sent.add(it.getCredentialId() + '@' + it.getAtMillis()));
-          return stored;
-        });
+    tracker.report(request -> {
+      request
+          .getActivitiesList()
+          .forEach(it -> sent.add(it.getCredentialId() + '@' + it.getAtMillis()));
+      return stored;
+    });
     return sent;
   }
 }

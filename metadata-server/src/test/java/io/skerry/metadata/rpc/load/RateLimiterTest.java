@@ -41,12 +41,11 @@ final class RateLimiterTest {
     AtomicBoolean done = new AtomicBoolean();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 64; i++) {
-        threads.execute(
-            () -> {
-              while (!done.get()) {
-                taken.addAndGet(limiter.acquire(10 * RATE, "heavy", 100));
-              }
-            });
+        threads.execute(() -> {
+          while (!done.get()) {
+            taken.addAndGet(limiter.acquire(10 * RATE, "heavy", 100));
+          }
+        });
       }
       while (taken.get() < 11 * RATE) {
         Thread.onSpinWait();

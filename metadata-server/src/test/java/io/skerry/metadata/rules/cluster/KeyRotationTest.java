@@ -224,9 +224,8 @@ class KeyRotationTest {
     MasterKey current = keys.activeMasterKey(root.all(Secret.class));
     MasterKey newest = keys.newestMasterKey();
     return all.stream()
-        .map(
-            wrapped ->
-                new RotateMasterKey.Rewrapped(wrapped, keys.rewrap(wrapped, current, newest)))
+        .map(wrapped ->
+            new RotateMasterKey.Rewrapped(wrapped, keys.rewrap(wrapped, current, newest)))
         .toList();
   }
 

@@ -199,9 +199,8 @@ class BoundedWorkTest {
     List<FileTarget> sources = IntStream.range(0, 300).mapToObj(i -> in(bottom, "s" + i)).toList();
     CreateFile.Empty empty =
         new CreateFile.Empty(MetadataFixture.KEY, new AllocationRequest(0, 0, 0, List.of(), 0));
-    sources.forEach(
-        source ->
-            fixture.runOk(new CreateFile(fixture.tick(), ALICE, source, Mode.of(0644), empty)));
+    sources.forEach(source ->
+        fixture.runOk(new CreateFile(fixture.tick(), ALICE, source, Mode.of(0644), empty)));
 
     fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT, new Concatenate(fixture.tick(), ALICE, at("f"), sources));

@@ -29,11 +29,10 @@ import org.junit.jupiter.api.function.Executable;
 /// Creates restore points in a [MetadataFixture] and reads them by path.
 record HistoryPaths(MetadataFixture fixture) {
   void snapshot(String name) {
-    fixture.runOk(
-        state ->
-            Outcome.done(
-                RestorePoints.createSnapshot(state, NAMESPACE, new Name(name), "test", 1)
-                    .generation()));
+    fixture.runOk(state ->
+        Outcome.done(
+            RestorePoints.createSnapshot(state, NAMESPACE, new Name(name), "test", 1)
+                .generation()));
   }
 
   /// Creates a file version and returns its path.

@@ -151,16 +151,15 @@ final class HistoryStorageTest {
       expected.put(history.snapshot("s" + i), store.scanAll(all));
     }
 
-    expected.forEach(
-        (snapshot, entries) -> {
-          StateReader past = new GenerationReader(store, snapshot);
-          assertEquals(entries, past.scanAll(all));
-          for (int i = 0; i < entries.size(); i++) {
-            assertEquals(
-                entries.stream().skip(i + 1).limit(2).toList(),
-                past.scan(all.after(entries.get(i).key()), 2));
-          }
-        });
+    expected.forEach((snapshot, entries) -> {
+      StateReader past = new GenerationReader(store, snapshot);
+      assertEquals(entries, past.scanAll(all));
+      for (int i = 0; i < entries.size(); i++) {
+        assertEquals(
+            entries.stream().skip(i + 1).limit(2).toList(),
+            past.scan(all.after(entries.get(i).key()), 2));
+      }
+    });
   }
 
   @Test
@@ -303,13 +302,12 @@ final class HistoryStorageTest {
     for (int i = 0; i < 200; i++) {
       Inode file = fixture.createFile(ALICE, "d/f" + i, 0644);
       files.add(at("d/f" + i));
-      fixture.runOk(
-          state -> {
-            state.put(
-                ExtendedAttributes.put(
-                    state, file, new ExtendedAttribute(NAMESPACE, file.id(), "user.a", value)));
-            return Outcome.done();
-          });
+      fixture.runOk(state -> {
+        state.put(
+            ExtendedAttributes.put(
+                state, file, new ExtendedAttribute(NAMESPACE, file.id(), "user.a", value)));
+        return Outcome.done();
+      });
     }
     write("f");
     history.snapshot("old");

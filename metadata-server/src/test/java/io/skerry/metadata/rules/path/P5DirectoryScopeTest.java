@@ -137,11 +137,10 @@ final class P5DirectoryScopeTest {
   }
 
   private void setRoles(Roles roles) {
-    fixture.runOk(
-        state -> {
-          state.put(namespace().withRoles(roles));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(namespace().withRoles(roles));
+      return Outcome.done();
+    });
   }
 
   private static FileTarget byId(InodeId id) {

@@ -56,11 +56,10 @@ final class P5LinkScopeTest {
   }
 
   private void setRoles(Roles roles) {
-    fixture.runOk(
-        state -> {
-          state.put(namespace().withRoles(roles));
-          return Outcome.done();
-        });
+    fixture.runOk(state -> {
+      state.put(namespace().withRoles(roles));
+      return Outcome.done();
+    });
   }
 
   private InspectLink.Result inspect(Caller creator, String path) throws RejectedException {

@@ -43,26 +43,24 @@ public final class DurableFiles {
   /// @param file a symbolic link is replaced, not followed; the directory must exist
   public static void replace(Path file, byte[] content, FileProtection protection)
       throws IOException {
-    uninterruptibly(
-        () -> {
-          try (FileReplacement next = FileReplacement.begin(file, protection)) {
-            next.write(content);
-            next.commit();
-          }
-        });
+    uninterruptibly(() -> {
+      try (FileReplacement next = FileReplacement.begin(file, protection)) {
+        next.write(content);
+        next.commit();
+      }
+    });
   }
 
   /// Creates or replaces a file without syncing it. Only for hints and progress reports, because a
   /// power failure may leave the file outdated or empty.
   public static void replaceWithoutSync(Path file, String text, FileProtection protection)
       throws IOException {
-    uninterruptibly(
-        () -> {
-          try (FileReplacement next = FileReplacement.begin(file, protection)) {
-            next.write(text.getBytes(StandardCharsets.UTF_8));
-            next.commitWithoutSync();
-          }
-        });
+    uninterruptibly(() -> {
+      try (FileReplacement next = FileReplacement.begin(file, protection)) {
+        next.write(text.getBytes(StandardCharsets.UTF_8));
+        next.commitWithoutSync();
+      }
+    });
   }
 
   /// Renames a file or directory within a file system, replacing any file at the target, and syncs
@@ -117,14 +115,13 @@ public final class DurableFiles {
   /// that is not POSIX, where it cannot be opened.
   public static void sync(Path path) throws IOException {
     if (isPosix(path) || !Files.isDirectory(path)) {
-      uninterruptibly(
-          () -> {
-            // Windows flushes only through a handle that may write.
-            var access = isPosix(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
-            try (FileChannel channel = FileChannel.open(path, access)) {
-              channel.force(true);
-            }
-          });
+      uninterruptibly(() -> {
+        // Windows flushes only through a handle that may write.
+        var access = isPosix(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
+        try (FileChannel channel = FileChannel.open(path, access)) {
+          channel.force(true);
+        }
+      });
     }
   }
 

@@ -41,9 +41,8 @@ public record DataLocation(long localBytes, long externalBytes, Map<String, Long
     if (externalBytes > 0) {
       text.append(", ").append(Units.formatRoundedSize(externalBytes)).append(" not local");
     }
-    storeBytes.forEach(
-        (store, bytes) ->
-            text.append("; store %s has %s".formatted(store, Units.formatRoundedSize(bytes))));
+    storeBytes.forEach((store, bytes) ->
+        text.append("; store %s has %s".formatted(store, Units.formatRoundedSize(bytes))));
     return text.toString();
   }
 }

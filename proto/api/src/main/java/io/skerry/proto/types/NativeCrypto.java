@@ -46,12 +46,11 @@ public final class NativeCrypto {
     if (bytesUntilLoad.get() > 0) {
       long remaining = bytesUntilLoad.getAndAdd(-bytes);
       if (remaining > 0 && remaining <= bytes) {
-        executor.execute(
-            () -> {
-              loaded = loader.get();
-              sha512Faster = loaded.isPresent() && measureSha512Faster();
-              loadFinished = true;
-            });
+        executor.execute(() -> {
+          loaded = loader.get();
+          sha512Faster = loaded.isPresent() && measureSha512Faster();
+          loadFinished = true;
+        });
       }
     }
     return loaded;

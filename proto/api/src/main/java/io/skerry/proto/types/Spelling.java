@@ -19,10 +19,9 @@ public final class Spelling {
     int limit = word.length() <= SHORT_WORD ? 1 : 2;
     return valid.stream()
         .filter(name -> word.length() >= MIN_LENGTH && !name.equals(typed))
-        .filter(
-            name ->
-                distance(word, normalize(name)) <= limit
-                    || (word.length() >= MIN_PREFIX && normalize(name).startsWith(word)))
+        .filter(name ->
+            distance(word, normalize(name)) <= limit
+                || (word.length() >= MIN_PREFIX && normalize(name).startsWith(word)))
         .min(
             Comparator.<String>comparingInt(name -> distance(word, normalize(name)))
                 .thenComparingInt(name -> Math.abs(normalize(name).length() - word.length())))

@@ -10,13 +10,12 @@ public final class AccountMessages {
 
   public static List<AccountKeyInfo> messages(List<AccountKey> keys) {
     return keys.stream()
-        .map(
-            it ->
-                AccountKeyInfo.newBuilder()
-                    .setGroup(it.isGroup())
-                    .setHome(it.home())
-                    .setId(it.id())
-                    .build())
+        .map(it ->
+            AccountKeyInfo.newBuilder()
+                .setGroup(it.isGroup())
+                .setHome(it.home())
+                .setId(it.id())
+                .build())
         .toList();
   }
 

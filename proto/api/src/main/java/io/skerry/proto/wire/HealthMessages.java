@@ -67,14 +67,13 @@ public final class HealthMessages {
             .setOperatorAction(protection.operatorAction());
     protection
         .lastBackup()
-        .ifPresent(
-            it ->
-                info.setLastBackup(
-                    DataProtectionInfo.CompleteBackup.newBuilder()
-                        .setId(it.id())
-                        .setStore(it.store())
-                        .setCreatedAtMillis(it.created().toEpochMilli())
-                        .setAgeMillis(it.age().toMillis())));
+        .ifPresent(it ->
+            info.setLastBackup(
+                DataProtectionInfo.CompleteBackup.newBuilder()
+                    .setId(it.id())
+                    .setStore(it.store())
+                    .setCreatedAtMillis(it.created().toEpochMilli())
+                    .setAgeMillis(it.age().toMillis())));
     return info.build();
   }
 
@@ -115,31 +114,29 @@ public final class HealthMessages {
   public static Optional<DataMovement> decode(DataMovementInfo info) {
     return WireEnum.MOVEMENT_KIND
         .find(info.getKind())
-        .map(
-            kind ->
-                new DataMovement(
-                    kind,
-                    info.getNode(),
-                    info.getCopiedReplicas(),
-                    info.getRemainingReplicas(),
-                    info.getPlacementGroups(),
-                    info.getEtaSeconds(),
-                    info.getComplete(),
-                    info.getNamespace(),
-                    info.getPhase()));
+        .map(kind ->
+            new DataMovement(
+                kind,
+                info.getNode(),
+                info.getCopiedReplicas(),
+                info.getRemainingReplicas(),
+                info.getPlacementGroups(),
+                info.getEtaSeconds(),
+                info.getComplete(),
+                info.getNamespace(),
+                info.getPhase()));
   }
 
   public static DataProtection decode(DataProtectionInfo info) {
     return new DataProtection(
         Optional.of(info.getLastBackup())
             .filter(any -> info.hasLastBackup())
-            .map(
-                it ->
-                    new DataProtection.CompleteBackup(
-                        it.getId(),
-                        it.getStore(),
-                        Instant.ofEpochMilli(it.getCreatedAtMillis()),
-                        Duration.ofMillis(it.getAgeMillis()))),
+            .map(it ->
+                new DataProtection.CompleteBackup(
+                    it.getId(),
+                    it.getStore(),
+                    Instant.ofEpochMilli(it.getCreatedAtMillis()),
+                    Duration.ofMillis(it.getAgeMillis()))),
         info.getSingleMachine(),
         info.getUnprotectedBytes(),
         info.getAtRisk(),

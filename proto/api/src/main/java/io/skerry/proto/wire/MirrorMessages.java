@@ -33,13 +33,12 @@ public final class MirrorMessages {
             .setBytesPerSecond(r.settings().bytesPerSecond())
             .putAllOptions(r.settings().options());
     r.request()
-        .ifPresent(
-            it ->
-                info.getRequestBuilder()
-                    .setId(it.id())
-                    .setKind(it.kind().name())
-                    .setState(it.state().name())
-                    .setResult(it.result()));
+        .ifPresent(it ->
+            info.getRequestBuilder()
+                .setId(it.id())
+                .setKind(it.kind().name())
+                .setState(it.state().name())
+                .setResult(it.result()));
     return info.build();
   }
 

@@ -105,11 +105,10 @@ public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
   /// @throws IllegalArgumentException if the field is unset or unknown to this version
   public V decode(W wire) {
     return find(wire)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "received an unknown "
-                        + valueType.getSimpleName()
-                        + "; use the same version of Skerry on clients and servers"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "received an unknown "
+                    + valueType.getSimpleName()
+                    + "; use the same version of Skerry on clients and servers"));
   }
 }

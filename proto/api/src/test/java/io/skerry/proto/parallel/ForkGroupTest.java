@@ -47,17 +47,15 @@ class ForkGroupTest {
     ForkGroup group = new ForkGroup(3);
     Phaser barrier = new Phaser(4);
     Thread caller = Thread.currentThread();
-    group.run(
-        () -> {
-          for (int i = 0; i < 3; i++) {
-            group.fork(barrier::arriveAndAwaitAdvance);
-          }
-          group.fork(
-              () -> {
-                barrier.arriveAndAwaitAdvance();
-                assertSame(caller, Thread.currentThread());
-              });
-        });
+    group.run(() -> {
+      for (int i = 0; i < 3; i++) {
+        group.fork(barrier::arriveAndAwaitAdvance);
+      }
+      group.fork(() -> {
+        barrier.arriveAndAwaitAdvance();
+        assertSame(caller, Thread.currentThread());
+      });
+    });
     assertEquals(1, barrier.getPhase());
   }
 
@@ -75,18 +73,16 @@ class ForkGroupTest {
     ForkGroup group = new ForkGroup(1);
     ForkGroup.Task root =
         () -> {
-          group.fork(
-              () -> {
-                started.arriveAndAwaitAdvance();
-                started.arriveAndAwaitAdvance();
-                ended.set(!Thread.currentThread().isInterrupted());
-                throw new IOException("later");
-              });
+          group.fork(() -> {
+            started.arriveAndAwaitAdvance();
+            started.arriveAndAwaitAdvance();
+            ended.set(!Thread.currentThread().isInterrupted());
+            throw new IOException("later");
+          });
           started.arriveAndAwaitAdvance();
-          group.fork(
-              () -> {
-                throw failure;
-              });
+          group.fork(() -> {
+            throw failure;
+          });
           started.arrive();
           group.fork(leaves::incrementAndGet);
         };
@@ -133,12 +129,10 @@ class ForkGroupTest {
         assertThrows(
             Error.class,
             () ->
-                group.run(
-                    () ->
-                        group.fork(
-                            () -> {
-                              throw error;
-                            }))));
+                group.run(() ->
+                    group.fork(() -> {
+                      throw error;
+                    }))));
   }
 
   @Test

@@ -193,12 +193,11 @@ public final class HeartbeatClient implements AutoCloseable {
     HeartbeatRequest.Builder request =
         source.newRequest().mergeFrom(report).setStopping(stopping).setStarting(isStarting());
     HeartbeatReply response =
-        leader.call(
-            stub -> {
-              // Time spent on failed attempts must not shorten the lease or look like clock skew.
-              sentAtNanos.set(System.nanoTime());
-              return stub.heartbeat(request.setClockMillis(source.clockMillis()).build());
-            });
+        leader.call(stub -> {
+          // Time spent on failed attempts must not shorten the lease or look like clock skew.
+          sentAtNanos.set(System.nanoTime());
+          return stub.heartbeat(request.setClockMillis(source.clockMillis()).build());
+        });
     Optional<String> incompatible =
         FormatLevel.incompatibility(response.getFormatLevel(), FormatLevel.supported());
     if (incompatible.isPresent()) {

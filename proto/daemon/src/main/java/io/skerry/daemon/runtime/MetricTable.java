@@ -39,45 +39,40 @@ public final class MetricTable<T> {
 
   /// Adds a value that can rise and fall. A row whose value is NaN has no series.
   public void gauge(String name, String help, ToDoubleFunction<T> value) {
-    columns.add(
-        rows -> {
-          var metric = GaugeSnapshot.builder().name(name).help(help);
-          rows.forEach(
-              (labels, row) -> {
-                double current = value.applyAsDouble(row);
-                if (!Double.isNaN(current)) {
-                  metric.dataPoint(
-                      GaugeDataPointSnapshot.builder().labels(labels).value(current).build());
-                }
-              });
-          return metric.build();
-        });
+    columns.add(rows -> {
+      var metric = GaugeSnapshot.builder().name(name).help(help);
+      rows.forEach((labels, row) -> {
+        double current = value.applyAsDouble(row);
+        if (!Double.isNaN(current)) {
+          metric.dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(current).build());
+        }
+      });
+      return metric.build();
+    });
   }
 
   /// Adds a value that only increases.
   public void counter(String name, String help, ToDoubleFunction<T> value) {
-    columns.add(
-        rows -> {
-          var metric = counterBuilder(name, help);
-          rows.forEach((labels, row) -> metric.dataPoint(count(labels, value.applyAsDouble(row))));
-          return metric.build();
-        });
+    columns.add(rows -> {
+      var metric = counterBuilder(name, help);
+      rows.forEach((labels, row) -> metric.dataPoint(count(labels, value.applyAsDouble(row))));
+      return metric.build();
+    });
   }
 
   /// Adds a counter with several series per row, which differ in one more label.
   public void counters(
       String name, String help, String label, Function<T, Map<String, Long>> values) {
-    columns.add(
-        rows -> {
-          var metric = counterBuilder(name, help);
-          for (var row : rows.entrySet()) {
-            for (var value : values.apply(row.getValue()).entrySet()) {
-              Labels labels = row.getKey().add(label, value.getKey());
-              metric.dataPoint(count(labels, value.getValue().doubleValue()));
-            }
-          }
-          return metric.build();
-        });
+    columns.add(rows -> {
+      var metric = counterBuilder(name, help);
+      for (var row : rows.entrySet()) {
+        for (var value : values.apply(row.getValue()).entrySet()) {
+          Labels labels = row.getKey().add(label, value.getKey());
+          metric.dataPoint(count(labels, value.getValue().doubleValue()));
+        }
+      }
+      return metric.build();
+    });
   }
 
   private static CounterSnapshot.Builder counterBuilder(String name, String help) {
@@ -90,12 +85,11 @@ public final class MetricTable<T> {
 
   /// Adds a histogram in seconds.
   public void histogram(String name, String help, Function<T, LatencyHistogram> value) {
-    columns.add(
-        rows -> {
-          var metric = HistogramSnapshot.builder().name(name).help(help);
-          rows.forEach((labels, row) -> metric.dataPoint(buckets(labels, value.apply(row))));
-          return metric.build();
-        });
+    columns.add(rows -> {
+      var metric = HistogramSnapshot.builder().name(name).help(help);
+      rows.forEach((labels, row) -> metric.dataPoint(buckets(labels, value.apply(row))));
+      return metric.build();
+    });
   }
 
   private static HistogramDataPointSnapshot buckets(Labels labels, LatencyHistogram histogram) {

@@ -23,12 +23,11 @@ public final class ResourceExhaustion {
   ///
   /// @param log receives every uncaught exception
   static void haltOnThreadExhaustion(Thread.UncaughtExceptionHandler log) {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          log.uncaughtException(thread, failure);
-          if (isOutOfThreads(failure)) {
-            Runtime.getRuntime().halt(1);
-          }
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      log.uncaughtException(thread, failure);
+      if (isOutOfThreads(failure)) {
+        Runtime.getRuntime().halt(1);
+      }
+    });
   }
 }

@@ -74,14 +74,12 @@ final class WorkerConfigTest {
             "no such configuration file",
             binary,
             "not UTF-8 text")
-        .forEach(
-            (file, reason) ->
-                assertEquals(
-                    file + ": " + reason,
-                    assertThrows(
-                            ConfigException.class,
-                            () -> ConfigBinder.read(WorkerConfig.class, file))
-                        .getMessage()));
+        .forEach((file, reason) ->
+            assertEquals(
+                file + ": " + reason,
+                assertThrows(
+                        ConfigException.class, () -> ConfigBinder.read(WorkerConfig.class, file))
+                    .getMessage()));
   }
 
   @Test

@@ -27,10 +27,9 @@ final class LeaderClientTest {
           assertThrows(
               StatusRuntimeException.class,
               () ->
-                  leader.call(
-                      _ -> {
-                        throw new RejectedExecutionException("event executor terminated");
-                      }));
+                  leader.call(_ -> {
+                    throw new RejectedExecutionException("event executor terminated");
+                  }));
       assertEquals(Status.Code.UNAVAILABLE, failure.getStatus().getCode());
     } finally {
       channel.shutdownNow();

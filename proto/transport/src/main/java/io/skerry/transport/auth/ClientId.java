@@ -41,13 +41,12 @@ public record ClientId(long number, String kind, String host, long pid) {
     String kind =
         PeerIdentity.credential(certificate)
             .map(PresentedCredential::kind)
-            .map(
-                it ->
-                    switch (it) {
-                      case S3_KEY -> "s3";
-                      case SESSION, LINK -> "console";
-                      default -> program;
-                    })
+            .map(it ->
+                switch (it) {
+                  case S3_KEY -> "s3";
+                  case SESSION, LINK -> "console";
+                  default -> program;
+                })
             .orElse(program);
     long number = UUID.randomUUID().getLeastSignificantBits();
     var id = new ClientId(number, word(kind), ThisHost.NAME, ProcessHandle.current().pid());

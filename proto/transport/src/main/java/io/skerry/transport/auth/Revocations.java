@@ -41,9 +41,8 @@ public final class Revocations {
         || certificate
             .identity()
             .map(it -> it.role().isServer() ? it.principal() : it.name())
-            .filter(
-                holder ->
-                    predatesRevocation(certificate.notBefore(), atMillis.getOrDefault(holder, 0L)))
+            .filter(holder ->
+                predatesRevocation(certificate.notBefore(), atMillis.getOrDefault(holder, 0L)))
             .isPresent();
   }
 

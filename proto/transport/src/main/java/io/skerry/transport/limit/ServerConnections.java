@@ -145,13 +145,12 @@ public final class ServerConnections {
   /// @param isInvalid must be thread-safe and must not block
   public void sweep(Predicate<PeerCertificate> isInvalid) {
     lastSweep = isInvalid;
-    open.forEach(
-        (channel, peer) -> {
-          if (isInvalid.test(peer.certificate())
-              && peer.invalidSweeps().getAndIncrement() == GRACE_SWEEPS) {
-            shutDown(channel);
-          }
-        });
+    open.forEach((channel, peer) -> {
+      if (isInvalid.test(peer.certificate())
+          && peer.invalidSweeps().getAndIncrement() == GRACE_SWEEPS) {
+        shutDown(channel);
+      }
+    });
   }
 
   /// Sends GOAWAY, and closes the socket shortly afterwards even if the peer ignores it.

@@ -108,12 +108,11 @@ public record KeyStoreText(List<Entry> entries) {
       fields.put("token", tokenFile);
       fields.put("authority", caFile);
       StringBuilder line = new StringBuilder(TRANSIT_PREFIX);
-      fields.forEach(
-          (field, value) -> {
-            if (!value.isEmpty()) {
-              line.append(' ').append(field).append('=').append(value);
-            }
-          });
+      fields.forEach((field, value) -> {
+        if (!value.isEmpty()) {
+          line.append(' ').append(field).append('=').append(value);
+        }
+      });
       return line.toString();
     }
   }

@@ -40,9 +40,8 @@ public record PeerIdentity(String cluster, Role role, String name) {
             + credential.id()
             + credential
                 .namespaces()
-                .map(
-                    ids ->
-                        ids.stream().map(String::valueOf).collect(Collectors.joining(";", ";", "")))
+                .map(ids ->
+                    ids.stream().map(String::valueOf).collect(Collectors.joining(";", ";", "")))
                 .orElse("");
     List<String> scope = credential.scope().parts();
     return scope.isEmpty() ? uri : uri + '/' + String.join("/", scope);

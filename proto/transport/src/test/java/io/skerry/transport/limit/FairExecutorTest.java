@@ -56,11 +56,10 @@ final class FairExecutorTest {
   private void block(String user, int tasks) {
     for (int i = 0; i < tasks; i++) {
       pool.of(user)
-          .execute(
-              () -> {
-                started.release();
-                finish.acquireUninterruptibly();
-              });
+          .execute(() -> {
+            started.release();
+            finish.acquireUninterruptibly();
+          });
     }
   }
 

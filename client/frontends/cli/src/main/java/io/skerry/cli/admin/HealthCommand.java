@@ -97,15 +97,14 @@ public final class HealthCommand extends Subcommand {
     Map<ProblemCode, List<HealthProblem>> byCode =
         problems.stream().collect(groupingBy(HealthProblem::code, LinkedHashMap::new, toList()));
     List<String> lines = new ArrayList<>();
-    byCode.forEach(
-        (code, similar) -> {
-          similar.stream().limit(MAX_SIMILAR).forEach(problem -> describe(problem, lines));
-          if (similar.size() > MAX_SIMILAR) {
-            int more = similar.size() - MAX_SIMILAR;
-            lines.add("");
-            lines.add(code.tag(more + " more like these; skerry health --json lists them all"));
-          }
-        });
+    byCode.forEach((code, similar) -> {
+      similar.stream().limit(MAX_SIMILAR).forEach(problem -> describe(problem, lines));
+      if (similar.size() > MAX_SIMILAR) {
+        int more = similar.size() - MAX_SIMILAR;
+        lines.add("");
+        lines.add(code.tag(more + " more like these; skerry health --json lists them all"));
+      }
+    });
     return lines;
   }
 

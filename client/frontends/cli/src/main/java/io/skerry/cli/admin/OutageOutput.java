@@ -41,14 +41,13 @@ record OutageOutput(Outage outage) {
   List<String> lines() {
     List<String> lines = new ArrayList<>(List.of(""));
     sites()
-        .forEach(
-            (site, servers) -> {
-              lines.add(
-                  "site %s: %d of %d servers reachable from this host"
-                      .formatted(
-                          site.isEmpty() ? "unknown" : site, reachable(servers), servers.size()));
-              servers.forEach(server -> lines.addAll(lines(server)));
-            });
+        .forEach((site, servers) -> {
+          lines.add(
+              "site %s: %d of %d servers reachable from this host"
+                  .formatted(
+                      site.isEmpty() ? "unknown" : site, reachable(servers), servers.size()));
+          servers.forEach(server -> lines.addAll(lines(server)));
+        });
     lines.addAll(List.of("", "ways to recover (see docs/operations/backup.md):"));
     for (int i = 0; i < outage.recovery().size(); i++) {
       RecoveryOption option = outage.recovery().get(i);

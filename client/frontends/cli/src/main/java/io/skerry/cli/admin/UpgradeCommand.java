@@ -37,12 +37,11 @@ public final class UpgradeCommand extends AdminCommand {
     Table table = new Table("SERVER", "VERSION", "SUPPORTS");
     status
         .supported()
-        .forEach(
-            (server, level) ->
-                table.row(
-                    server,
-                    status.versions().getOrDefault(server, "-"),
-                    level == 0 ? "no response" : "level " + level));
+        .forEach((server, level) ->
+            table.row(
+                server,
+                status.versions().getOrDefault(server, "-"),
+                level == 0 ? "no response" : "level " + level));
     table.print(terminal());
     printLine("The cluster has format level " + status.formatLevel() + ". " + nextStep(status));
   }

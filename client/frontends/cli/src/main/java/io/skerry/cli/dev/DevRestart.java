@@ -32,18 +32,17 @@ public final class DevRestart extends Subcommand {
     LocalCluster cluster = directory.cluster(context());
     cluster.layout().requireCompatible();
     List<ServerProcess> processes = cluster.select(node);
-    cluster.withLock(
-        () -> {
-          ClusterStop.stop(processes);
-          RelayController relays = new RelayController(cluster);
-          if (relays.isEnabled()) {
-            relays.start(new ShellLauncher(context()));
-          }
-          for (ServerProcess process : processes) {
-            process.start(new ShellLauncher(context()));
-            printLine("restarted " + process.node().name());
-          }
-        });
+    cluster.withLock(() -> {
+      ClusterStop.stop(processes);
+      RelayController relays = new RelayController(cluster);
+      if (relays.isEnabled()) {
+        relays.start(new ShellLauncher(context()));
+      }
+      for (ServerProcess process : processes) {
+        process.start(new ShellLauncher(context()));
+        printLine("restarted " + process.node().name());
+      }
+    });
     return ExitCode.DONE;
   }
 }

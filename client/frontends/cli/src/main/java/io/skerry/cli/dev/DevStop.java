@@ -26,18 +26,15 @@ public final class DevStop extends Subcommand {
     LocalCluster cluster = directory.cluster(context());
     new StandaloneProcess(cluster.layout()).awaitInitialized();
     cluster.layout().readOrFail();
-    cluster.withLock(
-        () -> {
-          List<ServerProcess> processes = cluster.processes();
-          long alive =
-              processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
-          new GatewayProcess(cluster.layout()).stop();
-          List<String> killed = ClusterStop.stop(processes);
-          new RelayController(cluster).stop();
-          String forced =
-              killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
-          printLine("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
-        });
+    cluster.withLock(() -> {
+      List<ServerProcess> processes = cluster.processes();
+      long alive = processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
+      new GatewayProcess(cluster.layout()).stop();
+      List<String> killed = ClusterStop.stop(processes);
+      new RelayController(cluster).stop();
+      String forced = killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
+      printLine("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
+    });
     return ExitCode.DONE;
   }
 }

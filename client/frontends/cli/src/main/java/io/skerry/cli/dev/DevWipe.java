@@ -31,18 +31,17 @@ public final class DevWipe extends Subcommand {
       return ExitCode.DONE;
     }
     boolean found = cluster.layout().isInUse();
-    cluster.withLock(
-        () -> {
-          StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
-          standalone.awaitInitialized();
-          new GatewayProcess(cluster.layout()).stop();
-          if (cluster.exists()) {
-            ClusterStop.stop(cluster.processes());
-            new RelayController(cluster).stop();
-          }
-          cluster.layout().delete();
-          standalone.files().delete();
-        });
+    cluster.withLock(() -> {
+      StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
+      standalone.awaitInitialized();
+      new GatewayProcess(cluster.layout()).stop();
+      if (cluster.exists()) {
+        ClusterStop.stop(cluster.processes());
+        new RelayController(cluster).stop();
+      }
+      cluster.layout().delete();
+      standalone.files().delete();
+    });
     Path lock = dir.resolve("lock");
     if (found || Files.size(lock) == 0) { // Otherwise it is a file of the user's.
       Files.deleteIfExists(lock);

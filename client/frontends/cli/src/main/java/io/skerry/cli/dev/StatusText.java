@@ -51,10 +51,8 @@ public final class StatusText {
     this.isolated = new RelayController(cluster).isolatedNodes();
     boolean metadataRunning =
         processes.stream()
-            .anyMatch(
-                p ->
-                    p.node().role() == ServerRole.METADATA
-                        && p.state() == ServerProcess.State.RUNNING);
+            .anyMatch(p ->
+                p.node().role() == ServerRole.METADATA && p.state() == ServerProcess.State.RUNNING);
     boolean external = cluster.metadataServers().isEmpty();
     this.description =
         metadataRunning || external ? cluster.describe(DESCRIBE_TIMEOUT) : Optional.empty();

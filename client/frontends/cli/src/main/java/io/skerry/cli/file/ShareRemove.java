@@ -30,11 +30,10 @@ public final class ShareRemove extends ShareChange {
     AccessChanges.ShareResult result =
         new AccessChanges(skerry)
             .unshare(named, grantee, this::progress)
-            .orElseThrow(
-                () ->
-                    CommandException.of(
-                        "%s is not shared with %s; see: skerry share list %1$s"
-                            .formatted(named, grantee)));
+            .orElseThrow(() ->
+                CommandException.of(
+                    "%s is not shared with %s; see: skerry share list %1$s"
+                        .formatted(named, grantee)));
     String path = result.path();
     ShareUpdate update = result.update();
     print(path + " is no longer shared with " + grantee, path, grantee, NamespaceRole.NONE, update);

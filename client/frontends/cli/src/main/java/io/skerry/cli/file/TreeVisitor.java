@@ -44,10 +44,9 @@ public record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
   public void walk(FileSystem files, FileStatus start) throws IOException {
     Deque<Level> stack = new ArrayDeque<>();
     if (enter(stack, start)) {
-      command.runEntry(
-          () ->
-              stack.getLast().children =
-                  files.walk(start.path(), maxDepth, /* withLocations= */ false));
+      command.runEntry(() ->
+          stack.getLast().children =
+              files.walk(start.path(), maxDepth, /* withLocations= */ false));
     }
     while (!stack.isEmpty() && command.canPrint()) {
       if (hasNext(stack.getLast())) {

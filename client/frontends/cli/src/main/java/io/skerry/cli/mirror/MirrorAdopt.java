@@ -39,14 +39,13 @@ final class MirrorAdopt extends Subcommand {
             user.provider()
                 .filter(it -> !it.renewing() && users.contains(user.name()))
                 .flatMap(ProviderAccount::validUntil)
-                .ifPresent(
-                    it ->
-                        terminal()
-                            .error(
-                                "warning: "
-                                    + user.name()
-                                    + " must sign in at this site's console before "
-                                    + it));
+                .ifPresent(it ->
+                    terminal()
+                        .error(
+                            "warning: "
+                                + user.name()
+                                + " must sign in at this site's console before "
+                                + it));
           }
           printLine(
               json

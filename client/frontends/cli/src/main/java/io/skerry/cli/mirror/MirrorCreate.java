@@ -135,18 +135,17 @@ final class MirrorCreate extends Subcommand {
     MirrorPairing.Mode oneWay = pull ? MirrorPairing.Mode.PULL : MirrorPairing.Mode.PUSH;
     List<MirrorPairing.Request> requests = new ArrayList<>();
     match(readTokens())
-        .forEach(
-            (namespace, text) ->
-                requests.add(
-                    new MirrorPairing.Request(
-                        namespace,
-                        text,
-                        name.map(it -> isSeveral() ? namespace + '-' + it : it),
-                        twoWay ? MirrorPairing.Mode.TWO_WAY : oneWay,
-                        settings,
-                        ignoreSites,
-                        merge,
-                        replace)));
+        .forEach((namespace, text) ->
+            requests.add(
+                new MirrorPairing.Request(
+                    namespace,
+                    text,
+                    name.map(it -> isSeveral() ? namespace + '-' + it : it),
+                    twoWay ? MirrorPairing.Mode.TWO_WAY : oneWay,
+                    settings,
+                    ignoreSites,
+                    merge,
+                    replace)));
     return AdminRunner.run(context(), List.of(), admin -> pair(admin, requests));
   }
 
@@ -182,13 +181,12 @@ final class MirrorCreate extends Subcommand {
     String earlierName = siteName.apply(admin.cluster(), terminal());
     List<MirrorPairing.Result> results = new CopyOnWriteArrayList<>();
     try (CancelOnSignal signal = new CancelOnSignal(Duration.ZERO)) {
-      signal.onSignal(
-          () ->
-              terminal()
-                  .note(
-                      ("interrupted after %d of %d namespace(s); repeat the command on this"
-                              + " machine before the tokens expire")
-                          .formatted(results.size(), requests.size())));
+      signal.onSignal(() ->
+          terminal()
+              .note(
+                  ("interrupted after %d of %d namespace(s); repeat the command on this"
+                          + " machine before the tokens expire")
+                      .formatted(results.size(), requests.size())));
       pair(admin, requests, results);
     } finally {
       if (results.isEmpty()) {
@@ -263,14 +261,9 @@ final class MirrorCreate extends Subcommand {
     if (json) {
       List<Result> links =
           results.stream()
-              .map(
-                  it ->
-                      new Result(
-                          it.link(),
-                          it.directory().path(),
-                          it.existed(),
-                          it.notices(),
-                          it.warnings()))
+              .map(it ->
+                  new Result(
+                      it.link(), it.directory().path(), it.existed(), it.notices(), it.warnings()))
               .toList();
       terminal().json(isSeveral() ? links : links.getFirst());
       return;

@@ -59,11 +59,9 @@ final class MirrorFailover extends RoleSubcommand {
     } else {
       preview
           .links()
-          .forEach(
-              link ->
-                  link.warnings()
-                      .forEach(
-                          it -> terminal().note(link.name() + ": " + terminal().sanitize(it))));
+          .forEach(link ->
+              link.warnings()
+                  .forEach(it -> terminal().note(link.name() + ": " + terminal().sanitize(it))));
       siteWarnings(preview).forEach(line -> terminal().note(terminal().sanitize(line)));
     }
     int exitCode = perform(admin, links, Optional.empty(), force);

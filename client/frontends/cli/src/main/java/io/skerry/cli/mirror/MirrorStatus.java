@@ -92,11 +92,10 @@ final class MirrorStatus extends Subcommand {
     field("divergent", String.valueOf(report.divergent()));
     report.divergentPaths().forEach(path -> printLine("    " + path));
     link.request()
-        .ifPresent(
-            it ->
-                field(
-                    "last request",
-                    FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
+        .ifPresent(it ->
+            field(
+                "last request",
+                FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
     printList("import notices", link.status().notices());
     printList("not mirrored", link.status().omissions());
     field("error", report.error());

@@ -136,14 +136,13 @@ abstract class RoleSubcommand extends Subcommand {
             .map(it -> "without the other side's changes after " + LinkText.time(it))
             .orElse("without a recovery point")
         + loss.sinceReport()
-            .map(
-                age ->
-                    "; lag %s, backlog %d files (%s) as reported %s ago"
-                        .formatted(
-                            LinkText.duration(loss.lag()),
-                            loss.backlogFiles(),
-                            Quantity.formatSize(loss.backlogBytes()),
-                            LinkText.duration(age)))
+            .map(age ->
+                "; lag %s, backlog %d files (%s) as reported %s ago"
+                    .formatted(
+                        LinkText.duration(loss.lag()),
+                        loss.backlogFiles(),
+                        Quantity.formatSize(loss.backlogBytes()),
+                        LinkText.duration(age)))
             .orElse("");
   }
 

@@ -125,12 +125,11 @@ final class BackgroundMount {
     Thread.ofPlatform()
         .name("mount-confirmation")
         .daemon()
-        .start(
-            () -> {
-              if (!readConfirmation()) {
-                Runtime.getRuntime().exit(ExitCode.FAILED);
-              }
-            });
+        .start(() -> {
+          if (!readConfirmation()) {
+            Runtime.getRuntime().exit(ExitCode.FAILED);
+          }
+        });
   }
 
   private static boolean readConfirmation() {

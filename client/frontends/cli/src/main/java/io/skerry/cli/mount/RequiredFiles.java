@@ -35,9 +35,8 @@ final class RequiredFiles {
     paths.add(context.processEnvironment().cacheDirectory());
     context
         .distribution()
-        .ifPresent(
-            home ->
-                Stream.of("bin", "lib/cli", "lib/native").map(home::resolve).forEach(paths::add));
+        .ifPresent(home ->
+            Stream.of("bin", "lib/cli", "lib/native").map(home::resolve).forEach(paths::add));
     Path java = Path.of(System.getProperty("java.home"));
     Stream.of("bin", "conf", "lib").map(java::resolve).forEach(paths::add);
     paths.add(Path.of(System.getProperty("java.io.tmpdir")));

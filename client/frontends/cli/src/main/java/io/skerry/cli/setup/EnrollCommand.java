@@ -92,10 +92,8 @@ public final class EnrollCommand extends Subcommand {
     Role role =
         Role.parse(roleName)
             .filter(EnrollmentSecret::supports)
-            .orElseThrow(
-                () ->
-                    CommandException.usage(
-                        "ROLE must be metadata, storage, worker, gateway or admin"));
+            .orElseThrow(() ->
+                CommandException.usage("ROLE must be metadata, storage, worker, gateway or admin"));
     Deployment deployment =
         new Deployment(
             metadata.stream().map(it -> Enrollment.address(Role.METADATA, it)).toList(),

@@ -140,12 +140,11 @@ public final class JoinCommand extends Subcommand {
   static void printOtherDefault(Terminal terminal, RegisteredIdentity identity) {
     identity
         .otherDefault()
-        .ifPresent(
-            other ->
-                terminal.line(
-                    ("the default cluster is still %s; pass --cluster %s, or change \"default\""
-                            + " in %s")
-                        .formatted(other, identity.cluster(), identity.configFile())));
+        .ifPresent(other ->
+            terminal.line(
+                ("the default cluster is still %s; pass --cluster %s, or change \"default\""
+                        + " in %s")
+                    .formatted(other, identity.cluster(), identity.configFile())));
   }
 
   static void printUser(CommandContext context, RegisteredIdentity identity, Role role) {

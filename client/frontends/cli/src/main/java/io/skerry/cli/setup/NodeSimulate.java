@@ -179,14 +179,13 @@ public final class NodeSimulate extends Subcommand {
     }
     return description.nodes().stream()
         .filter(node -> node.role() == Role.STORAGE && node.capacityBytes() > 0)
-        .map(
-            node ->
-                new SimulatedNode(
-                    node.name(),
-                    node.site(),
-                    node.rack(),
-                    node.capacityBytes(),
-                    node.capacityBytes() - node.freeBytes()))
+        .map(node ->
+            new SimulatedNode(
+                node.name(),
+                node.site(),
+                node.rack(),
+                node.capacityBytes(),
+                node.capacityBytes() - node.freeBytes()))
         .toList();
   }
 
@@ -243,14 +242,13 @@ public final class NodeSimulate extends Subcommand {
         eligible.stream().filter(node -> node.site().equals(site)).toList();
     return (atSite.isEmpty() ? eligible : atSite)
         .stream()
-            .map(
-                template ->
-                    new SimulatedNode(
-                        "",
-                        site,
-                        location.length > 1 ? location[1] : template.rack(),
-                        template.capacity(),
-                        0))
+            .map(template ->
+                new SimulatedNode(
+                    "",
+                    site,
+                    location.length > 1 ? location[1] : template.rack(),
+                    template.capacity(),
+                    0))
             .toList();
   }
 }

@@ -62,10 +62,9 @@ public record CommandContext(
 
   /// Returns the installation directory, which is required to start servers.
   public Path distributionOrFail() {
-    return distribution.orElseThrow(
-        () ->
-            CommandException.of(
-                "cannot locate the installation directory; run this command through bin/skerry"));
+    return distribution.orElseThrow(() ->
+        CommandException.of(
+            "cannot locate the installation directory; run this command through bin/skerry"));
   }
 
   /// Returns the launcher of this installation's server programs.

@@ -56,15 +56,14 @@ record ClusterCollector(
                 .collect(Collectors.joining()));
     bundle.add(
         "cluster/health.json", () -> run("health --json", quorum.isOutage() ? probe : timeout));
-    COMMANDS.forEach(
-        (name, command) -> {
-          String entry = "cluster/" + name + ".json";
-          if (quorum.isOutage() && !quorum.isRootAvailable()) {
-            bundle.skip(entry, "no quorum is reachable");
-          } else {
-            bundle.add(entry, () -> run(command + " --json", timeout));
-          }
-        });
+    COMMANDS.forEach((name, command) -> {
+      String entry = "cluster/" + name + ".json";
+      if (quorum.isOutage() && !quorum.isRootAvailable()) {
+        bundle.skip(entry, "no quorum is reachable");
+      } else {
+        bundle.add(entry, () -> run(command + " --json", timeout));
+      }
+    });
   }
 
   private String run(String command, Duration limit) throws IOException {

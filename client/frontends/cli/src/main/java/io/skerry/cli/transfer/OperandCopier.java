@@ -324,12 +324,11 @@ final class OperandCopier {
         directory.filter(found -> created.matches(found, options.resume)).isPresent();
     if (continues || directory.isEmpty()) {
       createdTarget = Optional.of(created);
-      report.onDirectory(
-          path -> {
-            if (path.equals(target.path()) && !options.dryRun) {
-              created.save(to.store(), path, false);
-            }
-          });
+      report.onDirectory(path -> {
+        if (path.equals(target.path()) && !options.dryRun) {
+          created.save(to.store(), path, false);
+        }
+      });
     }
     if (continues && !options.quiet) {
       setup.terminal().note("continuing the earlier copy to " + target.path());

@@ -37,12 +37,11 @@ public final class Progress implements AutoCloseable {
 
   /// Adds newly discovered bytes to the total.
   void addToTotal(long bytes) {
-    bar.ifPresent(
-        progressBar -> {
-          synchronized (this) {
-            progressBar.maxHint(progressBar.getMax() + bytes);
-          }
-        });
+    bar.ifPresent(progressBar -> {
+      synchronized (this) {
+        progressBar.maxHint(progressBar.getMax() + bytes);
+      }
+    });
   }
 
   /// Records transferred bytes.

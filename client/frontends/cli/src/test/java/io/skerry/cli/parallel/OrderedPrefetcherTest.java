@@ -31,10 +31,9 @@ class OrderedPrefetcherTest {
     IOException failure = new IOException("read failed");
     try (OrderedPrefetcher prefetcher = new OrderedPrefetcher(3)) {
       prefetcher.add(() -> consume(1));
-      prefetcher.add(
-          () -> {
-            throw failure;
-          });
+      prefetcher.add(() -> {
+        throw failure;
+      });
       prefetcher.add(() -> consume(3));
       assertEquals(failure, assertThrows(IOException.class, prefetcher::close));
     }

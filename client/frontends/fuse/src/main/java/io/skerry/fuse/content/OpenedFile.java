@@ -376,10 +376,9 @@ public final class OpenedFile {
       return Optional.empty();
     }
     boolean attributesDiffer = !attributes.matches(lease.lastStatus());
-    runOrDiscardWrites(
-        () ->
-            flushAndSync(
-                userFiles.equals(lease.writer().files()) ? attributes : CommitAttributes.NONE));
+    runOrDiscardWrites(() ->
+        flushAndSync(
+            userFiles.equals(lease.writer().files()) ? attributes : CommitAttributes.NONE));
     return Optional.of(lease.lastStatus())
         .filter(status -> attributesDiffer && attributes.matches(status));
   }

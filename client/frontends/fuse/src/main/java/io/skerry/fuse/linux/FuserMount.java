@@ -38,10 +38,9 @@ final class FuserMount {
   static Descriptor mount(String options, Path dir) throws IOException {
     Path program =
         findExecutable()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        NAME + " is not installed; install the fuse3 package or mount as root"));
+            .orElseThrow(() ->
+                new IOException(
+                    NAME + " is not installed; install the fuse3 package or mount as root"));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pair = arena.allocate(JAVA_INT, 2);
       Libc.call(

@@ -227,13 +227,12 @@ public record MountPoint(Path dir) {
             () -> Optional.of(isDisconnected()), task -> Thread.ofPlatform().daemon().start(task))
         .completeOnTimeout(Optional.empty(), PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    dir
-                        + ": already mounted and not responding. The cluster may be unavailable;"
-                        + " check `skerry health`. `skerry unmount --force` removes the mount and"
-                        + " discards writes that were not yet closed or synced"));
+        .orElseThrow(() ->
+            new IOException(
+                dir
+                    + ": already mounted and not responding. The cluster may be unavailable;"
+                    + " check `skerry health`. `skerry unmount --force` removes the mount and"
+                    + " discards writes that were not yet closed or synced"));
   }
 
   private boolean isDisconnected() {
@@ -254,15 +253,14 @@ public record MountPoint(Path dir) {
     }
     MemorySegment value = Arena.ofAuto().allocate(MAX_ATTRIBUTE_BYTES + 1);
     int errno =
-        Libc.errnoOf(
-            (state, arena) ->
-                (long)
-                    GETXATTR.invokeExact(
-                        state,
-                        arena.allocateFrom(dir.toString()),
-                        arena.allocateFrom(FLUSH_ATTRIBUTE),
-                        value,
-                        MAX_ATTRIBUTE_BYTES));
+        Libc.errnoOf((state, arena) ->
+            (long)
+                GETXATTR.invokeExact(
+                    state,
+                    arena.allocateFrom(dir.toString()),
+                    arena.allocateFrom(FLUSH_ATTRIBUTE),
+                    value,
+                    MAX_ATTRIBUTE_BYTES));
     return switch (errno) {
       case 0 -> value.getString(0).lines().toList();
       case Libc.ENOTCONN, Libc.ECONNABORTED ->
@@ -292,9 +290,8 @@ public record MountPoint(Path dir) {
   private void unmountAsRoot(boolean lazily) throws IOException {
     int flags = lazily ? MNT_DETACH : 0;
     int errno =
-        Libc.errnoOf(
-            (state, arena) ->
-                (int) UNMOUNT.invokeExact(state, arena.allocateFrom(dir.toString()), flags));
+        Libc.errnoOf((state, arena) ->
+            (int) UNMOUNT.invokeExact(state, arena.allocateFrom(dir.toString()), flags));
     if (errno != 0) {
       throw errno == Libc.EINVAL
           ? new IOException(dir + ": not mounted")

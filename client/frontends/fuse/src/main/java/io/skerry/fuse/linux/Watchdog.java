@@ -42,17 +42,16 @@ final class Watchdog {
     Thread.ofPlatform()
         .name("fuse-watchdog")
         .daemon()
-        .start(
-            () -> {
-              String reason = runShell(mountPoint, startup, stop);
-              if (!stop.isDone()) {
-                log.accept(
-                    "watchdog unavailable; if this process is killed, applications may hang until a"
-                        + " forced unmount: "
-                        + reason);
-              }
-              startup.complete(true);
-            });
+        .start(() -> {
+          String reason = runShell(mountPoint, startup, stop);
+          if (!stop.isDone()) {
+            log.accept(
+                "watchdog unavailable; if this process is killed, applications may hang until a"
+                    + " forced unmount: "
+                    + reason);
+          }
+          startup.complete(true);
+        });
     startup.completeOnTimeout(false, START_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     return () -> stop.complete(true);
   }

@@ -97,11 +97,10 @@ final class DelegatedOperations {
   }
 
   boolean replyEntry(Optional<DelegatedTree.Entry> found) {
-    found.ifPresent(
-        entry -> {
-          entry.node().reportedAttributes(entry.attributes());
-          reply.entry(entry.node().id(), entry.attributes());
-        });
+    found.ifPresent(entry -> {
+      entry.node().reportedAttributes(entry.attributes());
+      reply.entry(entry.node().id(), entry.attributes());
+    });
     return found.isPresent();
   }
 

@@ -99,10 +99,9 @@ public final class KernelDentryLeases {
     /// @param invalidationKeys an empty set matches all dentries
     List<Dentry> matching(Set<Long> invalidationKeys) {
       return dentries.stream()
-          .filter(
-              dentry ->
-                  invalidationKeys.isEmpty()
-                      || !Collections.disjoint(invalidationKeys, dentry.invalidationKeys()))
+          .filter(dentry ->
+              invalidationKeys.isEmpty()
+                  || !Collections.disjoint(invalidationKeys, dentry.invalidationKeys()))
           .toList();
     }
 

@@ -78,10 +78,8 @@ final class LockOperations {
     reply.lock(
         holder
             .map(LockOperations::toLockRange)
-            .orElseGet(
-                () ->
-                    new Operation.LockRange(
-                        get.lock().start(), get.lock().end(), LockType.NONE, 0)));
+            .orElseGet(() ->
+                new Operation.LockRange(get.lock().start(), get.lock().end(), LockType.NONE, 0)));
   }
 
   /// Reports pid 0 for a lock held by another client.

@@ -166,10 +166,9 @@ public final class RequestDispatcher implements RequestHandler {
                 thread,
                 new KernelDentryLeases.Dentry(
                     parent.id(), name, node, delegation.invalidationKeys()))
-            .ifPresent(
-                sent ->
-                    reply.cacheDentries(
-                        KernelDentryLeases.LEASE_DURATION, delegation.untilNanos(), sent));
+            .ifPresent(sent ->
+                reply.cacheDentries(
+                    KernelDentryLeases.LEASE_DURATION, delegation.untilNanos(), sent));
       }
     }
   }

@@ -31,14 +31,13 @@ final class DeferredReplies {
     }
     Thread.ofVirtual()
         .name("fuse-deferred-" + unique)
-        .start(
-            () -> {
-              try {
-                task.accept(interrupts);
-              } finally {
-                running.remove(unique);
-              }
-            });
+        .start(() -> {
+          try {
+            task.accept(interrupts);
+          } finally {
+            running.remove(unique);
+          }
+        });
     return true;
   }
 

@@ -85,14 +85,13 @@ public final class FuseServer {
       Thread.ofPlatform()
           .name("fuse-" + i)
           .daemon()
-          .start(
-              () -> {
-                try {
-                  serve(channel);
-                } finally {
-                  latch.countDown();
-                }
-              });
+          .start(() -> {
+            try {
+              serve(channel);
+            } finally {
+              latch.countDown();
+            }
+          });
     }
   }
 
@@ -143,11 +142,10 @@ public final class FuseServer {
           memory.acquireUninterruptibly(cost);
           MemorySegment copy =
               MemorySegment.ofArray(buffer.asSlice(0, length).toArray(Layouts.BYTE));
-          queue.execute(
-              () -> {
-                handle(copy, reply, channel.sharedView());
-                memory.release(cost);
-              });
+          queue.execute(() -> {
+            handle(copy, reply, channel.sharedView());
+            memory.release(cost);
+          });
         }
       }
     } catch (IOException e) {

@@ -105,18 +105,17 @@ public final class KernelCache {
   /// notification waits for the directory's inode lock.
   public CompletableFuture<Void> invalidateDentry(long directory, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    return notifyAsync(
-        () -> {
-          try (Arena arena = Arena.ofConfined()) {
-            MemorySegment notification = arena.allocate(NAME_OFFSET + bytes.length + 1L);
-            notification.set(Layouts.INT, 0, (int) notification.byteSize());
-            notification.set(Layouts.INT, 4, INVALIDATE_ENTRY);
-            notification.set(Layouts.LONG, 16, directory);
-            notification.set(Layouts.INT, 24, bytes.length);
-            MemorySegment.copy(bytes, 0, notification, Layouts.BYTE, NAME_OFFSET, bytes.length);
-            return channel.sharedView().write(notification);
-          }
-        });
+    return notifyAsync(() -> {
+      try (Arena arena = Arena.ofConfined()) {
+        MemorySegment notification = arena.allocate(NAME_OFFSET + bytes.length + 1L);
+        notification.set(Layouts.INT, 0, (int) notification.byteSize());
+        notification.set(Layouts.INT, 4, INVALIDATE_ENTRY);
+        notification.set(Layouts.LONG, 16, directory);
+        notification.set(Layouts.INT, 24, bytes.length);
+        MemorySegment.copy(bytes, 0, notification, Layouts.BYTE, NAME_OFFSET, bytes.length);
+        return channel.sharedView().write(notification);
+      }
+    });
   }
 
   /// A notification that may block in the kernel.

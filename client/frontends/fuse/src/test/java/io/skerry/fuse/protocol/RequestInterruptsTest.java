@@ -23,23 +23,21 @@ final class RequestInterruptsTest {
     assertThrows(
         InterruptedException.class,
         () ->
-            interrupts.runInterruptibly(
-                () -> {
-                  interrupts.interrupt();
-                  never.await();
-                  return 1;
-                }));
+            interrupts.runInterruptibly(() -> {
+              interrupts.interrupt();
+              never.await();
+              return 1;
+            }));
     assertFalse(Thread.currentThread().isInterrupted());
   }
 
   @Test
   void lateInterruptIsCleared() throws InterruptedException {
     int result =
-        interrupts.runInterruptibly(
-            () -> {
-              interrupts.interrupt();
-              return 1;
-            });
+        interrupts.runInterruptibly(() -> {
+          interrupts.interrupt();
+          return 1;
+        });
     assertEquals(1, result);
     assertFalse(Thread.currentThread().isInterrupted());
   }

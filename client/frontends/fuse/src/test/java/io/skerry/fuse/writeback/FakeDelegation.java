@@ -122,18 +122,17 @@ final class FakeDelegation implements WriteDelegation {
       throw new IllegalStateException("broken");
     }
     return changes.stream()
-        .map(
-            change ->
-                switch (change) {
-                  case Update it ->
-                      apply(it.path(), " mode " + Integer.toOctalString(it.attributes().mode()));
-                  case Create it ->
-                      apply(
-                          it.entry().path(),
-                          it.entry().kind() instanceof NewEntry.RegularFile file
-                              ? "=" + StandardCharsets.UTF_8.decode(file.content())
-                              : "");
-                })
+        .map(change ->
+            switch (change) {
+              case Update it ->
+                  apply(it.path(), " mode " + Integer.toOctalString(it.attributes().mode()));
+              case Create it ->
+                  apply(
+                      it.entry().path(),
+                      it.entry().kind() instanceof NewEntry.RegularFile file
+                          ? "=" + StandardCharsets.UTF_8.decode(file.content())
+                          : "");
+            })
         .toList();
   }
 

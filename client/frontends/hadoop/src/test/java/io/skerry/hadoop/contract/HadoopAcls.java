@@ -17,13 +17,9 @@ record HadoopAcls(HadoopAdapter adapter) implements AclAdapter {
   public void setUsers(String path, Scope scope, Map<String, Integer> permissions)
       throws AdapterException {
     List<String> entries = new ArrayList<>(List.of("user::rwx", "group::---", "other::---"));
-    permissions.forEach(
-        (user, bits) ->
-            entries.add(
-                "user:"
-                    + user
-                    + ':'
-                    + new FsPermission(bits.shortValue()).getOtherAction().SYMBOL));
+    permissions.forEach((user, bits) ->
+        entries.add(
+            "user:" + user + ':' + new FsPermission(bits.shortValue()).getOtherAction().SYMBOL));
     String prefix = scope == Scope.DEFAULT ? "default:" : "";
     List<AclEntry> acl =
         entries.stream().map(entry -> AclEntry.parseAclEntry(prefix + entry, true)).toList();

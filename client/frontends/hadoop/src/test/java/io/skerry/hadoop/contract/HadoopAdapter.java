@@ -275,16 +275,14 @@ record HadoopAdapter(FileSystem files, FileContext context, Path root)
 
   @Override
   public void copy(String source, String target, boolean replace) throws AdapterException {
-    execute(
-        () -> {
-          FileStatus original = files.getFileStatus(resolve(source));
-          try (FSDataInputStream in = files.open(resolve(source));
-              FSDataOutputStream out =
-                  files.createFile(resolve(target)).overwrite(replace).build()) {
-            in.transferTo(out);
-          }
-          files.setPermission(resolve(target), original.getPermission());
-        });
+    execute(() -> {
+      FileStatus original = files.getFileStatus(resolve(source));
+      try (FSDataInputStream in = files.open(resolve(source));
+          FSDataOutputStream out = files.createFile(resolve(target)).overwrite(replace).build()) {
+        in.transferTo(out);
+      }
+      files.setPermission(resolve(target), original.getPermission());
+    });
   }
 
   @Override

@@ -162,10 +162,9 @@ public interface ClusterAdmin {
     return namespaces().stream()
         .filter(it -> it.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new SkerryException(
-                    ErrorCode.NOT_FOUND, "/" + name, "/" + name + ": no such namespace"));
+        .orElseThrow(() ->
+            new SkerryException(
+                ErrorCode.NOT_FOUND, "/" + name, "/" + name + ": no such namespace"));
   }
 
   /// Revokes all devices, tokens and S3 keys of a user, effective within a minute. The account and

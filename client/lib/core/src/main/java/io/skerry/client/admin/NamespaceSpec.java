@@ -74,11 +74,10 @@ public record NamespaceSpec(
 
   /// Returns a spec with these block and chunk sizes, in bytes.
   public NamespaceSpec withSizes(int blockSize, int chunkSize) {
-    return copy(
-        it -> {
-          it.blockBytes = blockSize;
-          it.chunkBytes = chunkSize;
-        });
+    return copy(it -> {
+      it.blockBytes = blockSize;
+      it.chunkBytes = chunkSize;
+    });
   }
 
   /// Returns a spec with or without a dedicated metadata group, which isolates the namespace from

@@ -53,15 +53,14 @@ public record Outage(QuorumReport report, List<RecoveryOption> recovery) {
               "check from another host; on a very slow network, run: skerry health --timeout 30"));
     }
     return report.lostGroups().stream()
-        .map(
-            it ->
-                new HealthProblem(
-                    ProblemCode.QUORUM_LOST,
-                    Subject.metadataGroup(it.group()),
-                    it.namespaces().stream().map(Subject::namespace).toList(),
-                    describe(it),
-                    "a leader is elected as soon as a majority of the voters is connected",
-                    "choose one of the ways to recover"))
+        .map(it ->
+            new HealthProblem(
+                ProblemCode.QUORUM_LOST,
+                Subject.metadataGroup(it.group()),
+                it.namespaces().stream().map(Subject::namespace).toList(),
+                describe(it),
+                "a leader is elected as soon as a majority of the voters is connected",
+                "choose one of the ways to recover"))
         .toList();
   }
 

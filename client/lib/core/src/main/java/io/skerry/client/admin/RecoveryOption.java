@@ -64,9 +64,8 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
     }
     boolean gather = !dev && survivors.size() > 1;
     if (gather) {
-      survivors.forEach(
-          it ->
-              lines.add("# copy %s:%s to ./%s-data".formatted(it.name(), dataDir(it), it.name())));
+      survivors.forEach(it ->
+          lines.add("# copy %s:%s to ./%s-data".formatted(it.name(), dataDir(it), it.name())));
     }
     lines.add(
         skerry
@@ -98,14 +97,13 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
         + repeat(
             " --metadata ",
             survivors.stream()
-                .map(
-                    it ->
-                        ShellWord.quote(
-                            it.name()
-                                + '='
-                                + it.address()
-                                + '@'
-                                + (it.site().isEmpty() ? "SITE" : it.site()))),
+                .map(it ->
+                    ShellWord.quote(
+                        it.name()
+                            + '='
+                            + it.address()
+                            + '@'
+                            + (it.site().isEmpty() ? "SITE" : it.site()))),
             "NAME=HOST:PORT@SITE");
   }
 

@@ -34,14 +34,11 @@ public final class DeviceLogin extends Login {
     String id =
         PeerIdentity.credential(leaf)
             .filter(PresentedCredential::isDevice)
-            .orElseThrow(
-                () ->
-                    new SkerryException(
-                        ErrorCode.TOKEN_REFUSED,
-                        "",
-                        "site "
-                            + partner.name()
-                            + " accepts only devices that joined with a token"))
+            .orElseThrow(() ->
+                new SkerryException(
+                    ErrorCode.TOKEN_REFUSED,
+                    "",
+                    "site " + partner.name() + " accepts only devices that joined with a token"))
             .id();
     KeyPair key = new KeyPair(leaf.getPublicKey(), device.key());
     return new DeviceLogin(PartnerCall.address(partner, id), key, timeout);

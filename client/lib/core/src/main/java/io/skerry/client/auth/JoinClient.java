@@ -83,10 +83,9 @@ public final class JoinClient {
             reply.getIncarnation(),
             reply.getDataGroups(),
             reply.getServersList().stream()
-                .map(
-                    server ->
-                        new JoinedIdentity.Server(
-                            server.getName(), server.getAddress(), server.getJoinAddress()))
+                .map(server ->
+                    new JoinedIdentity.Server(
+                        server.getName(), server.getAddress(), server.getJoinAddress()))
                 .toList(),
             reply.getSettingsMap()));
   }

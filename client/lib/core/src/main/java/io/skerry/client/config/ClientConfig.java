@@ -205,15 +205,14 @@ public record ClientConfig(
 
   /// Returns a configuration with the same limits for the cluster of a login.
   public ClientConfig withLogin(Login value) {
-    return with(
-        it -> {
-          it.cluster = value.cluster();
-          it.servers = value.servers();
-          it.tls = value.tls();
-          it.login = Optional.of(value);
-          it.identityFiles = Optional.empty();
-          it.leaderHints = LeaderHints.inMemory();
-        });
+    return with(it -> {
+      it.cluster = value.cluster();
+      it.servers = value.servers();
+      it.tls = value.tls();
+      it.login = Optional.of(value);
+      it.identityFiles = Optional.empty();
+      it.leaderHints = LeaderHints.inMemory();
+    });
   }
 
   /// Returns a configuration with these metadata servers, as host:port.
@@ -226,11 +225,10 @@ public record ClientConfig(
   /// @param value `SITE` or `SITE/RACK`, such as `berlin/r7`
   public ClientConfig withSite(String value) {
     int slash = value.indexOf('/');
-    return with(
-        it -> {
-          it.site = slash < 0 ? value : value.substring(0, slash);
-          it.rack = slash < 0 ? "" : value.substring(slash + 1);
-        });
+    return with(it -> {
+      it.site = slash < 0 ? value : value.substring(0, slash);
+      it.rack = slash < 0 ? "" : value.substring(slash + 1);
+    });
   }
 
   /// Returns a configuration with this call timeout, which must be positive.
@@ -284,14 +282,13 @@ public record ClientConfig(
 
   /// Returns a configuration with all caches and follower reads disabled.
   public ClientConfig withoutCaches() {
-    return with(
-        it -> {
-          it.metadataCacheBytes = 0;
-          it.metadataStaleness = Duration.ZERO;
-          it.followerReads = false;
-          it.blockCacheBytes = 0;
-          it.contentCache = Optional.empty();
-        });
+    return with(it -> {
+      it.metadataCacheBytes = 0;
+      it.metadataStaleness = Duration.ZERO;
+      it.followerReads = false;
+      it.blockCacheBytes = 0;
+      it.contentCache = Optional.empty();
+    });
   }
 
   /// Returns a configuration with this store for leader hints.

@@ -120,13 +120,12 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     Yaml section = yaml.section("identities");
     SortedMap<String, Identity> usable = new TreeMap<>();
     Profile.identities(section, dir())
-        .forEach(
-            (name, identity) -> {
-              Optional<String> cluster = section.section(name).text("cluster");
-              if (cluster.isEmpty() || cluster.get().equals(profile)) {
-                usable.put(name.replaceFirst("@.*$", ""), identity);
-              }
-            });
+        .forEach((name, identity) -> {
+          Optional<String> cluster = section.section(name).text("cluster");
+          if (cluster.isEmpty() || cluster.get().equals(profile)) {
+            usable.put(name.replaceFirst("@.*$", ""), identity);
+          }
+        });
     return usable;
   }
 

@@ -68,15 +68,13 @@ public record Profile(
     String identityName =
         requested
             .or(() -> identity)
-            .or(
-                () ->
-                    identities.size() == 1
-                        ? identities.keySet().stream().findFirst()
-                        : Optional.empty())
-            .orElseThrow(
-                () ->
-                    new ConfigurationException(
-                        "no default identity; use --as with one of: " + identityNames()));
+            .or(() ->
+                identities.size() == 1
+                    ? identities.keySet().stream().findFirst()
+                    : Optional.empty())
+            .orElseThrow(() ->
+                new ConfigurationException(
+                    "no default identity; use --as with one of: " + identityNames()));
     Identity found = identities.get(identityName);
     if (found == null) {
       throw new ConfigurationException(

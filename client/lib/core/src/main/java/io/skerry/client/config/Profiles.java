@@ -56,10 +56,9 @@ public final class Profiles {
     String name =
         file.defaultProfile().orElseThrow(() -> new ConfigurationException(NO_CLUSTER_MESSAGE));
     return file.profile(name, hints(name))
-        .orElseThrow(
-            () ->
-                new ConfigurationException(
-                    file.path() + ": default cluster \"" + name + "\" is not defined"));
+        .orElseThrow(() ->
+            new ConfigurationException(
+                file.path() + ": default cluster \"" + name + "\" is not defined"));
   }
 
   private Profile byAddress(ClientConfigFile file, List<String> servers, Optional<Profile> local) {

@@ -53,10 +53,9 @@ public final class TokenAccess {
     String file =
         environment
             .variable(WORKLOAD_FILE_VARIABLE)
-            .orElseThrow(
-                () ->
-                    new ConfigurationException(
-                        WORKLOAD_VARIABLE + " also needs " + WORKLOAD_FILE_VARIABLE));
+            .orElseThrow(() ->
+                new ConfigurationException(
+                    WORKLOAD_VARIABLE + " also needs " + WORKLOAD_FILE_VARIABLE));
     try {
       Path token = environment.resolve(file);
       return config(

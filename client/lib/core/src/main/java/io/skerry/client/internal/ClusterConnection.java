@@ -169,17 +169,16 @@ public final class ClusterConnection implements SiteConnection {
     return config
         .identityFiles()
         .filter(files -> config.login().isEmpty())
-        .map(
-            files ->
-                new CaRotationFollower(
+        .map(files ->
+            new CaRotationFollower(
+                channels,
+                new MetadataRouter(
                     channels,
-                    new MetadataRouter(
-                        channels,
-                        config.servers(),
-                        config.leaderHints(),
-                        config.callTimeout(),
-                        Optional.empty()),
-                    files));
+                    config.servers(),
+                    config.leaderHints(),
+                    config.callTimeout(),
+                    Optional.empty()),
+                files));
   }
 
   private static Optional<Supplier<MutualTls>> certificates(

@@ -101,9 +101,8 @@ final class AclMapping {
       Map<Subject, Integer> permissions,
       List<Subject> subjects,
       int allowedLater) {
-    subjects.forEach(
-        subject ->
-            rules.add(new Rule(subject, /* allows= */ true, permissionsOf(permissions, subject))));
+    subjects.forEach(subject ->
+        rules.add(new Rule(subject, /* allows= */ true, permissionsOf(permissions, subject))));
     for (Subject subject : subjects) {
       int denied = allowedLater & ~permissionsOf(permissions, subject);
       if (denied != 0) {

@@ -80,10 +80,9 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     FileStatus copy = Attributes.stat(path, links);
     String parent = Transfer.parent(path.clientPath());
     return NioExceptions.call(path, () -> path.files().attributes().defaultAcl(parent))
-        .map(
-            it ->
-                it.inherit(DefaultAcl.creationMode(sourceMode, copy.isDirectory())).mode()
-                    | (copy.mode() & ~0777))
+        .map(it ->
+            it.inherit(DefaultAcl.creationMode(sourceMode, copy.isDirectory())).mode()
+                | (copy.mode() & ~0777))
         .filter(it -> !DefaultAcl.exposes(it, sourceMode, Umask.ofProcess()))
         .orElse(sourceMode);
   }

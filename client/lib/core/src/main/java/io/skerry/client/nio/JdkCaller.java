@@ -25,13 +25,10 @@ final class JdkCaller {
 
   private static boolean isIn(String type, String methodPrefix) {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .limit(MAX_FRAMES)
-                    .anyMatch(
-                        it ->
-                            it.getClassName().equals(type)
-                                && it.getMethodName().startsWith(methodPrefix)));
+        .walk(frames ->
+            frames
+                .limit(MAX_FRAMES)
+                .anyMatch(it ->
+                    it.getClassName().equals(type) && it.getMethodName().startsWith(methodPrefix)));
   }
 }

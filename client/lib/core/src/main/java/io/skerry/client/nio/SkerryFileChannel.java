@@ -294,15 +294,14 @@ final class SkerryFileChannel extends FileChannel {
     if (!target.isOpen()) {
       throw new ClosedChannelException();
     }
-    return runInterruptibly(
-        () -> {
-          if (from >= content.size()) {
-            return 0L;
-          }
-          try (InputStream in = content.stream(from)) {
-            return BufferTransfers.transfer(in, count, target);
-          }
-        });
+    return runInterruptibly(() -> {
+      if (from >= content.size()) {
+        return 0L;
+      }
+      try (InputStream in = content.stream(from)) {
+        return BufferTransfers.transfer(in, count, target);
+      }
+    });
   }
 
   @Override

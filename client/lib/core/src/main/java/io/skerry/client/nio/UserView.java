@@ -36,12 +36,11 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
     String clientPath = Attributes.xattrPath(path, links);
     Map<String, byte[]> values = new LinkedHashMap<>();
     NioExceptions.call(path, () -> path.files().attributes().getAll(clientPath))
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(PREFIX)) {
-                values.put(name.substring(PREFIX.length()), value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith(PREFIX)) {
+            values.put(name.substring(PREFIX.length()), value);
+          }
+        });
     return values;
   }
 

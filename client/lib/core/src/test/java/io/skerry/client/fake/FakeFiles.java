@@ -105,12 +105,11 @@ public final class FakeFiles extends NamespaceServiceImplBase {
 
   /// Flips one bit in every inline chunk.
   public synchronized void corruptInline() {
-    inline.replaceAll(
-        (chunk, before) -> {
-          byte[] bytes = before.toByteArray();
-          bytes[bytes.length / 2] ^= 1;
-          return ByteString.copyFrom(bytes);
-        });
+    inline.replaceAll((chunk, before) -> {
+      byte[] bytes = before.toByteArray();
+      bytes[bytes.length / 2] ^= 1;
+      return ByteString.copyFrom(bytes);
+    });
   }
 
   /// Treats readers as non-owners, so that opening by inode ID requires the latest read handle.

@@ -133,14 +133,13 @@ public final class FakeStorage extends ChunkServiceImplBase {
     for (StoredChunk stored : chunks.values()) {
       stored
           .blocks()
-          .replaceAll(
-              block -> {
-                byte[] bytes = block.toByteArray();
-                for (int i = 0; i < polynomial.length; i++) {
-                  bytes[i] ^= polynomial[i];
-                }
-                return ByteString.copyFrom(bytes);
-              });
+          .replaceAll(block -> {
+            byte[] bytes = block.toByteArray();
+            for (int i = 0; i < polynomial.length; i++) {
+              bytes[i] ^= polynomial[i];
+            }
+            return ByteString.copyFrom(bytes);
+          });
     }
   }
 

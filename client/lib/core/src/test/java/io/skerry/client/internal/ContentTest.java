@@ -198,11 +198,10 @@ final class ContentTest {
     storages.get(0).setBehavior(Behavior.CORRUPTING);
     storages.get(1).setBehavior(Behavior.CORRUPTING);
     await()
-        .until(
-            () -> {
-              assertArrayEquals(content, read());
-              return storages.get(0).corruptionReports() + storages.get(1).corruptionReports() > 0;
-            });
+        .until(() -> {
+          assertArrayEquals(content, read());
+          return storages.get(0).corruptionReports() + storages.get(1).corruptionReports() > 0;
+        });
     assertEquals(0, storages.get(2).corruptionReports());
   }
 
@@ -225,11 +224,10 @@ final class ContentTest {
     ExecutorService executor = Executors.newSingleThreadExecutor();
     try {
       Future<?> written =
-          executor.submit(
-              () -> {
-                write(content);
-                return true;
-              });
+          executor.submit(() -> {
+            write(content);
+            return true;
+          });
       await()
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);

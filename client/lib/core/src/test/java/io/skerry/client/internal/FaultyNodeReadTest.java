@@ -112,13 +112,12 @@ final class FaultyNodeReadTest {
   void malformedAddressFailsOverToAnotherNode() throws IOException {
     cluster
         .files()
-        .rewriteOpenReplies(
-            reply -> {
-              reply.getNodesBuilder(0).setAddress("x");
-              reply.getNodesBuilder(1).setUp(false);
-              reply.getNodesBuilder(2).setUp(false);
-              return reply;
-            });
+        .rewriteOpenReplies(reply -> {
+          reply.getNodesBuilder(0).setAddress("x");
+          reply.getNodesBuilder(1).setUp(false);
+          reply.getNodesBuilder(2).setUp(false);
+          return reply;
+        });
 
     assertArrayEquals(content, read());
   }
@@ -130,19 +129,17 @@ final class FaultyNodeReadTest {
     node(1).setReadFault(fault);
     cluster
         .files()
-        .rewriteOpenReplies(
-            reply -> {
-              reply.getNodesBuilder(1).setUp(false); // makes the client try node 1 first
-              reply.getNodesBuilder(2).setUp(false);
-              return reply;
-            });
+        .rewriteOpenReplies(reply -> {
+          reply.getNodesBuilder(1).setUp(false); // makes the client try node 1 first
+          reply.getNodesBuilder(2).setUp(false);
+          return reply;
+        });
 
     await()
-        .until(
-            () -> {
-              assertArrayEquals(content, read());
-              return node(1).corruptionReports() > 0;
-            });
+        .until(() -> {
+          assertArrayEquals(content, read());
+          return node(1).corruptionReports() > 0;
+        });
     assertEquals(0, node(2).corruptionReports() + node(3).corruptionReports());
   }
 

@@ -81,15 +81,14 @@ final class ClosedChannelTest {
     int before = totalReads();
     CompletableFuture<Void> result = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                action.run();
-                result.complete(null);
-              } catch (Exception e) {
-                result.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            action.run();
+            result.complete(null);
+          } catch (Exception e) {
+            result.completeExceptionally(e);
+          }
+        });
     thread.setDaemon(true);
     reader.complete(thread);
     thread.start();

@@ -174,10 +174,8 @@ public record LocalLayout(Path dir, Runnable onChange) {
 
   public Description readOrFail() {
     return read()
-        .orElseThrow(
-            () ->
-                ProvisionException.of(
-                    "no cluster in " + dir + "; create one with: skerry dev start"));
+        .orElseThrow(() ->
+            ProvisionException.of("no cluster in " + dir + "; create one with: skerry dev start"));
   }
 
   /// Connects as the administrator through the given metadata servers.

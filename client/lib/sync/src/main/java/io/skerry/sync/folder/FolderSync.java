@@ -180,12 +180,11 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
 
   /// Registers a cleanup for a first use that never reaches the cluster directory.
   private void unlessBound(Closeable cleanup) {
-    resources.push(
-        () -> {
-          if (binding.isEmpty()) {
-            cleanup.close();
-          }
-        });
+    resources.push(() -> {
+      if (binding.isEmpty()) {
+        cleanup.close();
+      }
+    });
   }
 
   private ClusterEndpoint cluster() throws OfflineException {
@@ -267,15 +266,14 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       opened.markRestored();
     }
     String next = Long.toString(Math.max(own, recorded) + 1);
-    resources.push(
-        () -> {
-          try {
-            state.update(() -> state.setProperty(USES, USES, next));
-            trust.recordUses(root, next);
-          } catch (IOException e) {
-            // A full or disconnected disk has already failed the pass; the old counts stay valid.
-          }
-        });
+    resources.push(() -> {
+      try {
+        state.update(() -> state.setProperty(USES, USES, next));
+        trust.recordUses(root, next);
+      } catch (IOException e) {
+        // A full or disconnected disk has already failed the pass; the old counts stay valid.
+      }
+    });
   }
 
   private SyncPair openReadOnly() throws IOException {

@@ -137,13 +137,12 @@ record DifferenceScan(RoundContext round) {
     round
         .work()
         .database()
-        .transaction(
-            () -> {
-              addDirectory(source, parent.path());
-              for (String name : names) {
-                round.work().hint(source, name);
-              }
-            });
+        .transaction(() -> {
+          addDirectory(source, parent.path());
+          for (String name : names) {
+            round.work().hint(source, name);
+          }
+        });
   }
 
   private void visit(List<Node> page) throws IOException {
@@ -230,12 +229,11 @@ record DifferenceScan(RoundContext round) {
       round
           .work()
           .database()
-          .transaction(
-              () -> {
-                for (ListingMerge.Pair entries : batch) {
-                  comparison.accept(directory, entries);
-                }
-              });
+          .transaction(() -> {
+            for (ListingMerge.Pair entries : batch) {
+              comparison.accept(directory, entries);
+            }
+          });
     }
   }
 

@@ -215,9 +215,8 @@ public final class DivergenceRescue {
 
   private synchronized Result result() throws IOException {
     requireNoFailures();
-    unapplied.removeIf(
-        change ->
-            change.kind() == SnapshotDiff.Kind.CREATED && directories.containsKey(change.path()));
+    unapplied.removeIf(change ->
+        change.kind() == SnapshotDiff.Kind.CREATED && directories.containsKey(change.path()));
     unapplied.sort(
         Comparator.comparing(SnapshotDiff.Change::path).thenComparing(SnapshotDiff.Change::kind));
     return new Result(new TreeMap<>(copies), unapplied);

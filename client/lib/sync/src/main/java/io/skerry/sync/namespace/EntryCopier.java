@@ -97,14 +97,13 @@ final class EntryCopier {
     round
         .work()
         .database()
-        .transaction(
-            () -> {
-              for (int i = 0; i < batch.size(); i++) {
-                if (outcomes.get(i) instanceof CreateOutcome.Created created) {
-                  record(batch.get(i), created.status());
-                }
-              }
-            });
+        .transaction(() -> {
+          for (int i = 0; i < batch.size(); i++) {
+            if (outcomes.get(i) instanceof CreateOutcome.Created created) {
+              record(batch.get(i), created.status());
+            }
+          }
+        });
     for (int i = 0; i < batch.size(); i++) {
       if (outcomes.get(i) instanceof CreateOutcome.Failed failed) {
         round.fail(batch.get(i).name().path(), batch.get(i).name().size(), failed.failure());

@@ -59,11 +59,10 @@ final class InodeMap {
   void clear() throws IOException {
     database.execute("DELETE FROM property WHERE name <> ?", ROOTS);
     database.execute("UPDATE divergent SET forgotten = 0");
-    database.transaction(
-        () -> {
-          database.execute("DELETE FROM copy");
-          database.execute("INSERT INTO copy (a, b) VALUES (?, ?)", InodeTree.ROOT, InodeTree.ROOT);
-        });
+    database.transaction(() -> {
+      database.execute("DELETE FROM copy");
+      database.execute("INSERT INTO copy (a, b) VALUES (?, ?)", InodeTree.ROOT, InodeTree.ROOT);
+    });
   }
 
   /// Returns whether the map has a row for each inode of a snapshot that is still unchanged.
@@ -73,14 +72,13 @@ final class InodeMap {
 
   /// @param common a snapshot that the map covers; empty for none
   void beginRound(String common) throws IOException {
-    database.transaction(
-        () -> {
-          if (has(COMPLETED, common)) {
-            database.execute("DELETE FROM divergent WHERE forgotten");
-          }
-          database.execute("DELETE FROM property WHERE name = ?", COMPLETED);
-          set(COMMON, common);
-        });
+    database.transaction(() -> {
+      if (has(COMPLETED, common)) {
+        database.execute("DELETE FROM divergent WHERE forgotten");
+      }
+      database.execute("DELETE FROM property WHERE name = ?", COMPLETED);
+      set(COMMON, common);
+    });
   }
 
   /// Drops the rows of the inodes that the round has deleted.

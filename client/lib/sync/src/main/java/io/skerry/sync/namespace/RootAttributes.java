@@ -76,12 +76,11 @@ final class RootAttributes {
   /// Stores the agreed attributes unless the state has them. A pass may have cleared it.
   void store() throws IOException {
     if (!state.properties(GROUP).equals(agreed)) {
-      state.update(
-          () -> {
-            for (Map.Entry<String, String> property : agreed.entrySet()) {
-              state.setProperty(GROUP, property.getKey(), property.getValue());
-            }
-          });
+      state.update(() -> {
+        for (Map.Entry<String, String> property : agreed.entrySet()) {
+          state.setProperty(GROUP, property.getKey(), property.getValue());
+        }
+      });
     }
   }
 

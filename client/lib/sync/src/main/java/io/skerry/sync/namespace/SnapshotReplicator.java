@@ -170,12 +170,11 @@ public final class SnapshotReplicator implements Closeable {
   ///
   /// @param paths relative to the root of the target
   public synchronized void invalidate(Collection<String> paths) throws IOException {
-    cache.transaction(
-        () -> {
-          for (String path : paths) {
-            InodeMap.markDivergent(cache, path);
-          }
-        });
+    cache.transaction(() -> {
+      for (String path : paths) {
+        InodeMap.markDivergent(cache, path);
+      }
+    });
   }
 
   /// Aborts the running round and all later ones.
@@ -232,9 +231,8 @@ public final class SnapshotReplicator implements Closeable {
       long last = lastInodes.getOrDefault(name, 0L);
       long otherLast = other.lastInodes.getOrDefault(name, 0L);
       return tree(name)
-          .flatMap(
-              own ->
-                  other.tree(name).map(it -> new CommonSnapshot(name, own, last, it, otherLast)));
+          .flatMap(own ->
+              other.tree(name).map(it -> new CommonSnapshot(name, own, last, it, otherLast)));
     }
   }
 }

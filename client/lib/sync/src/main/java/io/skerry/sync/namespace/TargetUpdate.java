@@ -130,14 +130,13 @@ final class TargetUpdate {
   }
 
   private void forStrays(Worklist.Fate fate, Parallel.Action<Stray> action) throws IOException {
-    work.forStrays(
-        page ->
-            round
-                .parallel()
-                .forEach(
-                    page.stream().filter(it -> it.fate() == fate).toList(),
-                    RoundContext.THREADS,
-                    stray -> round.attempt(stray.path(), 0, () -> action.accept(stray))));
+    work.forStrays(page ->
+        round
+            .parallel()
+            .forEach(
+                page.stream().filter(it -> it.fate() == fate).toList(),
+                RoundContext.THREADS,
+                stray -> round.attempt(stray.path(), 0, () -> action.accept(stray))));
   }
 
   private String path(Stray stray) throws SkerryException {

@@ -55,15 +55,14 @@ final class TreeChanges {
       throws IOException {
     SnapshotDiff diff = tree.files().snapshots().diff(tree.namespace(), earlier, later);
     List<Change> changes = new ArrayList<>();
-    diff.forEachRemaining(
-        it ->
-            changes.add(
-                new Change(
-                    it.kind(),
-                    it.type(),
-                    tree.relative(it.path()),
-                    it.from().map(tree::relative),
-                    it.dataChanged())));
+    diff.forEachRemaining(it ->
+        changes.add(
+            new Change(
+                it.kind(),
+                it.type(),
+                tree.relative(it.path()),
+                it.from().map(tree::relative),
+                it.dataChanged())));
     return new TreeChanges(changes, diff.isIncomplete());
   }
 

@@ -52,28 +52,27 @@ final class EventQueue {
   /// Replaces the known conflicts and queues the new ones. Comparing sets also finds the conflicts
   /// of a pass that crashed, and those that other devices have detected.
   void setConflicts(List<Conflict> conflicts) throws IOException {
-    store.run(
-        () -> {
-          Set<String> resolved = new HashSet<>(store.scan(CONFLICTS).keySet());
-          for (Conflict conflict : conflicts) {
-            String event =
-                String.join(
-                    "\0",
-                    CONFLICT,
-                    conflict.path(),
-                    conflict.copy().orElse(""),
-                    Boolean.toString(conflict.copyIsLocal()));
-            String key = CONFLICTS + conflict.copy().orElse(conflict.path());
-            resolved.remove(key);
-            if (!store.get(key).equals(Optional.of(event))) {
-              store.put(key, event);
-              append(event);
-            }
-          }
-          for (String key : resolved) {
-            store.put(key, null);
-          }
-        });
+    store.run(() -> {
+      Set<String> resolved = new HashSet<>(store.scan(CONFLICTS).keySet());
+      for (Conflict conflict : conflicts) {
+        String event =
+            String.join(
+                "\0",
+                CONFLICT,
+                conflict.path(),
+                conflict.copy().orElse(""),
+                Boolean.toString(conflict.copyIsLocal()));
+        String key = CONFLICTS + conflict.copy().orElse(conflict.path());
+        resolved.remove(key);
+        if (!store.get(key).equals(Optional.of(event))) {
+          store.put(key, event);
+          append(event);
+        }
+      }
+      for (String key : resolved) {
+        store.put(key, null);
+      }
+    });
   }
 
   List<Conflict> conflicts() throws IOException {
@@ -133,12 +132,11 @@ final class EventQueue {
         delivered.add(keys.get(i));
       }
     } finally {
-      store.run(
-          () -> {
-            for (String key : delivered) {
-              store.put(key, null);
-            }
-          });
+      store.run(() -> {
+        for (String key : delivered) {
+          store.put(key, null);
+        }
+      });
     }
   }
 

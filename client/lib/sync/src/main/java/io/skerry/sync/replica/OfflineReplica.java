@@ -147,13 +147,12 @@ public final class OfflineReplica implements Closeable {
   /// @throws NotDirectoryException if it is not a directory
   public List<ReplicaEntry> list(String path) throws IOException {
     checkPath(path);
-    return store.call(
-        () -> {
-          if (!existing(path).isDirectory()) {
-            throw new NotDirectoryException(path);
-          }
-          return ReplicaEntry.list(tree, path);
-        });
+    return store.call(() -> {
+      if (!existing(path).isDirectory()) {
+        throw new NotDirectoryException(path);
+      }
+      return ReplicaEntry.list(tree, path);
+    });
   }
 
   /// Returns the content of a file. Use [#newInputStream] for large files.
@@ -212,15 +211,14 @@ public final class OfflineReplica implements Closeable {
     BlockOutputStream writer = store.call(() -> new BlockOutputStream(tree));
     try {
       content.writeTo(writer);
-      return store.call(
-          () -> {
-            Entry previous = tree.stat(path);
-            int mode = previous.isAbsent() ? 0644 : regular(path, previous).attributes().mode();
-            if (!version.test(previous.stamp())) {
-              throw new VersionMismatchException(path);
-            }
-            return ReplicaEntry.of(path, writer.commit(path, ReplicaTree.modifiedNow(mode)));
-          });
+      return store.call(() -> {
+        Entry previous = tree.stat(path);
+        int mode = previous.isAbsent() ? 0644 : regular(path, previous).attributes().mode();
+        if (!version.test(previous.stamp())) {
+          throw new VersionMismatchException(path);
+        }
+        return ReplicaEntry.of(path, writer.commit(path, ReplicaTree.modifiedNow(mode)));
+      });
     } finally {
       writer.release();
     }
@@ -244,18 +242,17 @@ public final class OfflineReplica implements Closeable {
   public void move(String from, String to) throws IOException {
     checkWritable(from);
     checkWritable(to);
-    store.run(
-        () -> {
-          existing(from);
-          if (tree.stat(to).isPresent()) {
-            throw new FileAlreadyExistsException(to);
-          }
-          if (TreePath.isWithin(to, from)) {
-            throw new FileSystemException(from, to, "cannot move an entry into itself");
-          }
-          tree.createDirectories(TreePath.parent(to));
-          tree.move(from, to);
-        });
+    store.run(() -> {
+      existing(from);
+      if (tree.stat(to).isPresent()) {
+        throw new FileAlreadyExistsException(to);
+      }
+      if (TreePath.isWithin(to, from)) {
+        throw new FileSystemException(from, to, "cannot move an entry into itself");
+      }
+      tree.createDirectories(TreePath.parent(to));
+      tree.move(from, to);
+    });
   }
 
   /// Deletes a file, a link or an empty directory.
@@ -264,13 +261,12 @@ public final class OfflineReplica implements Closeable {
   /// @throws DirectoryNotEmptyException if it has entries
   public void delete(String path) throws IOException {
     checkWritable(path);
-    store.run(
-        () -> {
-          if (existing(path).isDirectory() && !tree.list(path).isEmpty()) {
-            throw new DirectoryNotEmptyException(path);
-          }
-          tree.put(path, Entry.ABSENT);
-        });
+    store.run(() -> {
+      if (existing(path).isDirectory() && !tree.list(path).isEmpty()) {
+        throw new DirectoryNotEmptyException(path);
+      }
+      tree.put(path, Entry.ABSENT);
+    });
   }
 
   /// Deletes an entry and everything below it.
@@ -278,11 +274,10 @@ public final class OfflineReplica implements Closeable {
   /// @throws NoSuchFileException if it does not exist
   public void deleteTree(String path) throws IOException {
     checkWritable(path);
-    store.run(
-        () -> {
-          existing(path);
-          tree.deleteTree(path);
-        });
+    store.run(() -> {
+      existing(path);
+      tree.deleteTree(path);
+    });
   }
 
   /// Waits until all changes made before this call are durable in the cluster, possibly as conflict
@@ -358,11 +353,10 @@ public final class OfflineReplica implements Closeable {
   /// @throws IOException if the cluster is unreachable
   public SyncReport reset() throws IOException {
     SyncReport report =
-        sync.pass(
-            pair -> {
-              pair.reset();
-              return pair.sync(Scan.FULL);
-            });
+        sync.pass(pair -> {
+          pair.reset();
+          return pair.sync(Scan.FULL);
+        });
     sync.loop().wake();
     return report;
   }

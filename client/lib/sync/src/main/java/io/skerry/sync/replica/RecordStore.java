@@ -114,13 +114,12 @@ final class RecordStore implements Closeable {
       throw closedError();
     }
     try {
-      database.transaction(
-          () -> {
-            body.run();
-            if (modified) {
-              writeHeader();
-            }
-          });
+      database.transaction(() -> {
+        body.run();
+        if (modified) {
+          writeHeader();
+        }
+      });
       undo.clear();
       if (deletedBlocks >= SHRINK_BLOCKS) {
         shrink();

@@ -74,20 +74,18 @@ final class ReplicaEndpoint implements Endpoint {
 
   @Override
   public Map<String, Entry> list(String directory) throws IOException {
-    return store.call(
-        () -> {
-          require(tree.stat(directory).isDirectory(), directory);
-          return tree.list(directory);
-        });
+    return store.call(() -> {
+      require(tree.stat(directory).isDirectory(), directory);
+      return tree.list(directory);
+    });
   }
 
   @Override
   public Source open(String path, Entry expected) throws IOException {
-    return store.call(
-        () -> {
-          require(expected.isFile() && tree.stat(path).sameVersion(expected), path);
-          return new ReplicaSource(tree, expected);
-        });
+    return store.call(() -> {
+      require(expected.isFile() && tree.stat(path).sameVersion(expected), path);
+      return new ReplicaSource(tree, expected);
+    });
   }
 
   @Override
@@ -99,18 +97,17 @@ final class ReplicaEndpoint implements Endpoint {
   @Override
   public List<Outcome> apply(List<Operation> operations) {
     try {
-      return store.call(
-          () -> {
-            List<Outcome> outcomes = new ArrayList<>();
-            for (Operation operation : operations) {
-              try {
-                outcomes.add(execute(operation.path(), operation.expected(), operation.action()));
-              } catch (StaleEntryException e) {
-                outcomes.add(new Outcome.Failed(e));
-              }
-            }
-            return outcomes;
-          });
+      return store.call(() -> {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Operation operation : operations) {
+          try {
+            outcomes.add(execute(operation.path(), operation.expected(), operation.action()));
+          } catch (StaleEntryException e) {
+            outcomes.add(new Outcome.Failed(e));
+          }
+        }
+        return outcomes;
+      });
     } catch (IOException e) {
       return operations.stream().<Outcome>map(operation -> new Outcome.Failed(e)).toList();
     }
@@ -187,22 +184,19 @@ final class ReplicaEndpoint implements Endpoint {
   @Override
   public void retain(String path, byte[] content) throws IOException {
     String name = Digest.of(content).toString().substring(0, 16) + "-" + TreePath.name(path);
-    store.run(
-        () ->
-            BlockOutputStream.put(
-                tree, TreePath.child(MERGE_INPUTS, name), content, ReplicaTree.modifiedNow(0600)));
+    store.run(() ->
+        BlockOutputStream.put(
+            tree, TreePath.child(MERGE_INPUTS, name), content, ReplicaTree.modifiedNow(0600)));
   }
 
   /// Deletes abandoned downloads, and merge inputs beyond their age and size limits.
   void expire(Instant now) throws IOException {
-    store.run(
-        () -> {
-          for (String download : tree.list(DOWNLOADS).keySet()) {
-            trim(
-                TreePath.child(DOWNLOADS, download), now.minus(DOWNLOAD_RETENTION), Long.MAX_VALUE);
-          }
-          trim(MERGE_INPUTS, now.minus(MERGE_RETENTION), MAX_MERGE_BYTES);
-        });
+    store.run(() -> {
+      for (String download : tree.list(DOWNLOADS).keySet()) {
+        trim(TreePath.child(DOWNLOADS, download), now.minus(DOWNLOAD_RETENTION), Long.MAX_VALUE);
+      }
+      trim(MERGE_INPUTS, now.minus(MERGE_RETENTION), MAX_MERGE_BYTES);
+    });
   }
 
   private void trim(String directory, Instant oldest, long maxBytes) throws IOException {
@@ -262,11 +256,10 @@ final class ReplicaEndpoint implements Endpoint {
           chunker = new Chunker();
         }
       }
-      return store.call(
-          () -> {
-            discard(TreePath.parent(partial));
-            return new BlockOutputStream(tree);
-          });
+      return store.call(() -> {
+        discard(TreePath.parent(partial));
+        return new BlockOutputStream(tree);
+      });
     }
 
     @Override
@@ -318,14 +311,13 @@ final class ReplicaEndpoint implements Endpoint {
     public Outcome.Applied commit() throws IOException {
       Layout layout = chunker.finish();
       Outcome.Applied outcome =
-          store.call(
-              () -> {
-                check(path, expected);
-                require(!expected.isDirectory(), path);
-                writer.commit(path, attributes);
-                discard(TreePath.parent(partial));
-                return applied(path, expected, layout);
-              });
+          store.call(() -> {
+            check(path, expected);
+            require(!expected.isDirectory(), path);
+            writer.commit(path, attributes);
+            discard(TreePath.parent(partial));
+            return applied(path, expected, layout);
+          });
       committed = true;
       return outcome;
     }

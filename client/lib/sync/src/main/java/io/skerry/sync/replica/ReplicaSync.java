@@ -120,15 +120,14 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   }
 
   boolean resolve(Conflict conflict, Conflict.Choice choice) throws IOException {
-    return withPair(
-        it -> {
-          boolean exists = it.conflicts().contains(conflict);
-          if (exists) {
-            it.resolve(conflict.copy().orElse(conflict.path()), choice);
-          }
-          publishConflicts(it);
-          return exists;
-        });
+    return withPair(it -> {
+      boolean exists = it.conflicts().contains(conflict);
+      if (exists) {
+        it.resolve(conflict.copy().orElse(conflict.path()), choice);
+      }
+      publishConflicts(it);
+      return exists;
+    });
   }
 
   private List<Conflict> publishConflicts(SyncPair current) throws IOException {

@@ -42,18 +42,17 @@ final class ReplicaTree {
   /// Counts references and deletes the blocks of interrupted writes, in its own transaction.
   static ReplicaTree open(RecordStore store) throws IOException {
     ReplicaTree tree = new ReplicaTree(store);
-    store.run(
-        () -> {
-          store.scan(ENTRIES).values().stream()
-              .map(ReplicaTree::decode)
-              .filter(Entry::isFile)
-              .forEach(file -> tree.count(file.stamp(), 1));
-          for (long content : store.contents()) {
-            if (!tree.references.containsKey(content)) {
-              store.deleteBlocks(content);
-            }
-          }
-        });
+    store.run(() -> {
+      store.scan(ENTRIES).values().stream()
+          .map(ReplicaTree::decode)
+          .filter(Entry::isFile)
+          .forEach(file -> tree.count(file.stamp(), 1));
+      for (long content : store.contents()) {
+        if (!tree.references.containsKey(content)) {
+          store.deleteBlocks(content);
+        }
+      }
+    });
     return tree;
   }
 

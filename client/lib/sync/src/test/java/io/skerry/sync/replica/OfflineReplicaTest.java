@@ -113,10 +113,9 @@ class OfflineReplicaTest {
   private void writeRemote(String path, String text) throws IOException {
     server
         .store()
-        .run(
-            () ->
-                BlockOutputStream.put(
-                    server, path, text.getBytes(UTF_8), ReplicaTree.modifiedNow(0644)));
+        .run(() ->
+            BlockOutputStream.put(
+                server, path, text.getBytes(UTF_8), ReplicaTree.modifiedNow(0644)));
   }
 
   private void tamper(String file, String sql) throws IOException {
@@ -360,11 +359,10 @@ class OfflineReplicaTest {
   void eventsSurviveAFailingListenerAndARestartInOrder() throws Exception {
     CountDownLatch attempts = new CountDownLatch(2);
     options =
-        options.withListener(
-            (source, change) -> {
-              attempts.countDown();
-              throw new IOException("expected by the test");
-            });
+        options.withListener((source, change) -> {
+          attempts.countDown();
+          throw new IOException("expected by the test");
+        });
     restart(true);
     write("own", "not reported");
     for (String text : List.of("1", "2")) {
@@ -427,11 +425,10 @@ class OfflineReplicaTest {
         () ->
             server
                 .store()
-                .run(
-                    () -> {
-                      server.deleteTree("file");
-                      throw new IOException("disk full");
-                    }));
+                .run(() -> {
+                  server.deleteTree("file");
+                  throw new IOException("disk full");
+                }));
     writeRemote("later", "");
     serverDirectory.openStore().close(); // verifies the checksum
     restart(true);

@@ -88,11 +88,8 @@ public final class TreeArchive {
 
   static String safePath(String path) {
     return Stream.of(path.split("/", -1))
-        .map(
-            name ->
-                UNSAFE
-                    .matcher(name)
-                    .replaceAll(it -> "%%%02X".formatted((int) it.group().charAt(0))))
+        .map(name ->
+            UNSAFE.matcher(name).replaceAll(it -> "%%%02X".formatted((int) it.group().charAt(0))))
         .collect(Collectors.joining("/"));
   }
 

@@ -79,15 +79,13 @@ public final class ClusterStore implements Store {
     this.client = client;
     this.files = files;
     users =
-        new ClusterAccounts(
-            () ->
-                client.cluster().users().stream()
-                    .collect(Collectors.toMap(UserAccount::name, UserAccount::uid)));
+        new ClusterAccounts(() ->
+            client.cluster().users().stream()
+                .collect(Collectors.toMap(UserAccount::name, UserAccount::uid)));
     groups =
-        new ClusterAccounts(
-            () ->
-                client.cluster().groups().stream()
-                    .collect(Collectors.toMap(UserGroup::name, UserGroup::gid)));
+        new ClusterAccounts(() ->
+            client.cluster().groups().stream()
+                .collect(Collectors.toMap(UserGroup::name, UserGroup::gid)));
   }
 
   /// Reads all attributes of an entry. Sends requests only for ACLs and extended attributes.
@@ -174,10 +172,9 @@ public final class ClusterStore implements Store {
         entries.add(creation.replace() ? entry.replacing() : entry);
         results.add(() -> entryOf(outcomes.get(index)));
       } catch (SkerryException e) {
-        results.add(
-            () -> {
-              throw e;
-            });
+        results.add(() -> {
+          throw e;
+        });
       }
     }
     outcomes.addAll(files.createAll(entries));

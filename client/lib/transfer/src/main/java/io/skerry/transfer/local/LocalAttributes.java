@@ -32,9 +32,8 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
     // Xattrs come first because they need write permission; chown clears the setuid bit.
     attributes
         .xattrs()
-        .forEach(
-            (name, value) ->
-                attempt("extended attribute " + name, () -> disk.setXattr(path, name, value)));
+        .forEach((name, value) ->
+            attempt("extended attribute " + name, () -> disk.setXattr(path, name, value)));
     int mode = attributes.mode();
     if (attributes.owner().isPresent() || attributes.group().isPresent()) {
       int uid = attributes.owner().map(Integer::parseUnsignedInt).orElse(-1);

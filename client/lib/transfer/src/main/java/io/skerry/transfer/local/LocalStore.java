@@ -160,10 +160,9 @@ public final class LocalStore implements Store, Closeable {
         Entry created = create(creation, losses);
         results.add(() -> created);
       } catch (IOException e) {
-        results.add(
-            () -> {
-              throw withPath(creation.target().path(), e);
-            });
+        results.add(() -> {
+          throw withPath(creation.target().path(), e);
+        });
       } finally {
         closing.readLock().unlock();
       }

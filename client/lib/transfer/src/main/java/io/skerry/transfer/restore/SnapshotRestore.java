@@ -53,10 +53,8 @@ public final class SnapshotRestore {
         files.snapshots().list(namespace).stream()
             .filter(it -> it.name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    SkerryException.of(
-                        ErrorCode.NOT_FOUND, root, "No such snapshot: \"" + name + '"'));
+            .orElseThrow(() ->
+                SkerryException.of(ErrorCode.NOT_FOUND, root, "No such snapshot: \"" + name + '"'));
     FileStatus entry = files.stat(snapshot.path());
     List<FileStatus> sources = new ArrayList<>(List.of(entry));
     for (String component : path) {

@@ -207,17 +207,16 @@ final class TreeRestore {
   /// Runs a step in the pool, then releases one pending entry of the directory.
   private void submit(Directory directory, String path, Step step) {
     idleThreads.acquireUninterruptibly();
-    pool.execute(
-        () -> {
-          try {
-            attempt(path, step);
-            release(directory);
-          } catch (RuntimeException | Error e) {
-            fatal.compareAndSet(null, new IOException(path + ": " + e, e));
-          } finally {
-            idleThreads.release();
-          }
-        });
+    pool.execute(() -> {
+      try {
+        attempt(path, step);
+        release(directory);
+      } catch (RuntimeException | Error e) {
+        fatal.compareAndSet(null, new IOException(path + ": " + e, e));
+      } finally {
+        idleThreads.release();
+      }
+    });
   }
 
   private void release(Directory start) {

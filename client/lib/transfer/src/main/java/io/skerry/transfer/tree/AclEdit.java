@@ -65,11 +65,10 @@ final class AclEdit {
   }
 
   private void limit(Predicate<AclEntry> selected, int bits) {
-    entries.replaceAll(
-        it ->
-            isMasked(it) && selected.test(it)
-                ? new AclEntry(it.tag(), it.name(), it.permissions() & bits)
-                : it);
+    entries.replaceAll(it ->
+        isMasked(it) && selected.test(it)
+            ? new AclEntry(it.tag(), it.name(), it.permissions() & bits)
+            : it);
   }
 
   private static boolean isMasked(AclEntry entry) {

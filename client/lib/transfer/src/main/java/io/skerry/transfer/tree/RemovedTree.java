@@ -18,15 +18,14 @@ final class RemovedTree {
   static IdSet select(Stream<TrashedFile> found, String path) {
     try (RowSpool rows =
         new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES, Comparator.comparing(row -> row.get(0)))) {
-      found.forEachOrdered(
-          file ->
-              rows.add(
-                  List.of(
-                      file.path(),
-                      Long.toString(file.id()),
-                      Long.toString(file.status().inode()),
-                      Long.toString(file.parent()),
-                      Boolean.toString(file.parentExists()))));
+      found.forEachOrdered(file ->
+          rows.add(
+              List.of(
+                  file.path(),
+                  Long.toString(file.id()),
+                  Long.toString(file.status().inode()),
+                  Long.toString(file.parent()),
+                  Boolean.toString(file.parentExists()))));
       return selectSorted(rows.read(), path);
     }
   }

@@ -73,15 +73,13 @@ public final class TreeChange {
 
   /// Changes the entries of the directories and adds their subdirectories to `next`.
   private void changeLevel(Iterator<List<String>> directories, RowSpool next) throws IOException {
-    traversal.run(
-        () ->
-            listings.run(
-                () -> {
-                  while (directories.hasNext()) {
-                    String directory = directories.next().get(0);
-                    listings.fork(() -> attempt(() -> changeEntries(directory, next)));
-                  }
-                }));
+    traversal.run(() ->
+        listings.run(() -> {
+          while (directories.hasNext()) {
+            String directory = directories.next().get(0);
+            listings.fork(() -> attempt(() -> changeEntries(directory, next)));
+          }
+        }));
   }
 
   private void changeEntries(String directory, RowSpool next) throws IOException {

@@ -118,12 +118,11 @@ public final class MemoryStore implements Store {
   /// Returns the content of all regular files by path.
   public synchronized Map<String, String> files() {
     Map<String, String> files = new TreeMap<>();
-    names.forEach(
-        (path, inode) -> {
-          if (inode.type == FileType.REGULAR) {
-            files.put(path, new String(inode.data, UTF_8));
-          }
-        });
+    names.forEach((path, inode) -> {
+      if (inode.type == FileType.REGULAR) {
+        files.put(path, new String(inode.data, UTF_8));
+      }
+    });
     return files;
   }
 
@@ -163,10 +162,9 @@ public final class MemoryStore implements Store {
         Entry created = link(creation.target(), inodeFor(creation), creation.replace());
         results.add(() -> created);
       } catch (IOException e) {
-        results.add(
-            () -> {
-              throw e;
-            });
+        results.add(() -> {
+          throw e;
+        });
       }
     }
     return results;
@@ -387,13 +385,12 @@ public final class MemoryStore implements Store {
       intercept(Operation.LIST, path);
       Deque<Child> children = new ArrayDeque<>();
       synchronized (MemoryStore.this) {
-        names.forEach(
-            (name, child) -> {
-              if (!name.equals("/") && Location.of(name).parentPath().equals(path)) {
-                Entry found = new MemoryEntry(name, child);
-                children.add(new Child(name.substring(name.lastIndexOf('/') + 1), () -> found));
-              }
-            });
+        names.forEach((name, child) -> {
+          if (!name.equals("/") && Location.of(name).parentPath().equals(path)) {
+            Entry found = new MemoryEntry(name, child);
+            children.add(new Child(name.substring(name.lastIndexOf('/') + 1), () -> found));
+          }
+        });
       }
       return () -> Optional.ofNullable(children.poll());
     }

@@ -39,12 +39,11 @@ final class JobTable<J extends Job> {
     return jobs.stream()
         .filter(job -> job.id().equals(id))
         .findAny()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    HttpStatus.NOT_FOUND_404,
-                    "NOT_FOUND",
-                    "The console no longer has a record of this operation"));
+        .orElseThrow(() ->
+            new ApiException(
+                HttpStatus.NOT_FOUND_404,
+                "NOT_FOUND",
+                "The console no longer has a record of this operation"));
   }
 
   synchronized void stopAll() {

@@ -66,9 +66,8 @@ final class ShareRoutes {
     String path = ClusterPath.parse(request.path()).text();
     return changes
         .unshare(path, request.grantee(), _ -> {})
-        .orElseThrow(
-            () ->
-                SkerryException.of(
-                    ErrorCode.NOT_FOUND, path, "is not shared with " + request.grantee()));
+        .orElseThrow(() ->
+            SkerryException.of(
+                ErrorCode.NOT_FOUND, path, "is not shared with " + request.grantee()));
   }
 }

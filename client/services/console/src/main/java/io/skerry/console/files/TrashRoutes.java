@@ -201,10 +201,8 @@ final class TrashRoutes {
     return olderThan(root(namespace), number + 1)
         .findFirst()
         .filter(file -> file.id() == number)
-        .orElseThrow(
-            () ->
-                new SkerryException(
-                    ErrorCode.NOT_FOUND, "", "This item is no longer in the trash"));
+        .orElseThrow(() ->
+            new SkerryException(ErrorCode.NOT_FOUND, "", "This item is no longer in the trash"));
   }
 
   private Stream<TrashedFile> olderThan(ClusterPath folder, long id) throws SkerryException {

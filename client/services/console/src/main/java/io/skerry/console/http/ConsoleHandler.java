@@ -142,11 +142,10 @@ public final class ConsoleHandler extends Handler.Abstract {
       ticket
           .routes()
           .limiter()
-          .run(
-              () -> {
-                ticket.download().send(response);
-                return ticket;
-              });
+          .run(() -> {
+            ticket.download().send(response);
+            return ticket;
+          });
     } catch (IOException | ApiException e) {
       ApiException failure = ApiException.of(e);
       if (failure.status() == HttpStatus.UNAUTHORIZED_401 || failure.isUnauthenticated()) {

@@ -43,18 +43,17 @@ public record Download(String name, String type, Body body) {
     String encoded =
         URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20").replace("*", "%2A");
     OutputStream out = Content.Sink.asOutputStream(response);
-    body.writeTo(
-        length -> {
-          response
-              .getHeaders()
-              .put(HttpHeader.CONTENT_TYPE, type)
-              .put("Content-Disposition", "attachment; filename*=UTF-8''" + encoded)
-              .put("Content-Security-Policy", POLICY);
-          if (length >= 0) {
-            response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
-          }
-          return out;
-        });
+    body.writeTo(length -> {
+      response
+          .getHeaders()
+          .put(HttpHeader.CONTENT_TYPE, type)
+          .put("Content-Disposition", "attachment; filename*=UTF-8''" + encoded)
+          .put("Content-Security-Policy", POLICY);
+      if (length >= 0) {
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+      }
+      return out;
+    });
     out.close();
   }
 }

@@ -53,9 +53,8 @@ final class BucketOperations {
     xml.start("Buckets");
     usable.stream()
         .limit(limit)
-        .forEach(
-            it ->
-                xml.start("Bucket").add("Name", it.name()).add("CreationDate", it.created()).end());
+        .forEach(it ->
+            xml.start("Bucket").add("Name", it.name()).add("CreationDate", it.created()).end());
     call.exchange().send(xml);
   }
 

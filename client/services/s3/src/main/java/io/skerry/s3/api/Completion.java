@@ -160,10 +160,9 @@ final class Completion {
       checksums.add(
           Checksum.ofStored(part.checksum())
               .filter(it -> it.algorithm() == algorithm)
-              .orElseThrow(
-                  () ->
-                      S3Error.INVALID_REQUEST.because(
-                          "Part " + part.number() + " has no " + algorithm + " checksum.")));
+              .orElseThrow(() ->
+                  S3Error.INVALID_REQUEST.because(
+                      "Part " + part.number() + " has no " + algorithm + " checksum.")));
     }
     if (method.type().equals(Checksum.COMPOSITE)) {
       return Checksum.composite(algorithm, checksums);

@@ -77,20 +77,19 @@ final class Copy {
           "A copy of an object to itself must change its metadata.");
     }
     ObjectStatus status =
-        withSource(
-            object -> {
-              ObjectMetadata metadata = metadata(object.head().metadata());
-              ByteRange all = new ByteRange(0, object.head().status().size());
-              if (key.endsWith("/")) {
-                if (all.length() > 0) {
-                  throw ObjectWrites.markerWithContent();
-                }
-                return target.putMarker(key, metadata, condition);
-              }
-              try (ObjectWriter writer = target.write(key, all.length())) {
-                return writer.publish(append(writer, object, all, algorithm), metadata, condition);
-              }
-            });
+        withSource(object -> {
+          ObjectMetadata metadata = metadata(object.head().metadata());
+          ByteRange all = new ByteRange(0, object.head().status().size());
+          if (key.endsWith("/")) {
+            if (all.length() > 0) {
+              throw ObjectWrites.markerWithContent();
+            }
+            return target.putMarker(key, metadata, condition);
+          }
+          try (ObjectWriter writer = target.write(key, all.length())) {
+            return writer.publish(append(writer, object, all, algorithm), metadata, condition);
+          }
+        });
     XmlWriter xml =
         XmlWriter.document("CopyObjectResult")
             .add("LastModified", status.modified())
@@ -123,20 +122,19 @@ final class Copy {
     int number = MultipartUploads.partNumber(request);
     Optional<ChecksumAlgorithm> algorithm = MultipartUploads.partAlgorithm(call, target);
     Part part =
-        withSource(
-            object -> {
-              ByteRange range =
-                  ByteRange.ofCopy(
-                      request.header("x-amz-copy-source-range"), object.head().status().size());
-              try (ObjectWriter writer = target.write(call.key(), range.length())) {
-                ContentTag tag = append(writer, object, range, algorithm);
-                // A part without a checksum of its own must not take the source's composite one.
-                return writer.publishPart(
-                    MultipartUploads.uploadId(call),
-                    number,
-                    algorithm.isEmpty() ? new ContentTag(tag.etag(), "") : tag);
-              }
-            });
+        withSource(object -> {
+          ByteRange range =
+              ByteRange.ofCopy(
+                  request.header("x-amz-copy-source-range"), object.head().status().size());
+          try (ObjectWriter writer = target.write(call.key(), range.length())) {
+            ContentTag tag = append(writer, object, range, algorithm);
+            // A part without a checksum of its own must not take the source's composite one.
+            return writer.publishPart(
+                MultipartUploads.uploadId(call),
+                number,
+                algorithm.isEmpty() ? new ContentTag(tag.etag(), "") : tag);
+          }
+        });
     ObjectWrites.encrypted(call.exchange())
         .send(MultipartUploads.describe(XmlWriter.document("CopyPartResult"), part));
   }

@@ -55,16 +55,15 @@ final class CrossOriginAccess {
             () -> CorsRules.ofStored(buckets.cors(request.bucket())).find(origin, method, headers));
     exchange.header(
         "Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
-    found.ifPresent(
-        rule -> {
-          boolean anyOrigin = rule.origins().contains("*");
-          exchange
-              .header("Access-Control-Allow-Origin", anyOrigin ? "*" : origin)
-              .header("Access-Control-Allow-Credentials", anyOrigin ? "" : "true")
-              .header("Access-Control-Allow-Methods", String.join(", ", rule.methods()))
-              .header("Access-Control-Expose-Headers", String.join(", ", rule.exposed()))
-              .header("Access-Control-Max-Age", rule.maxAge());
-        });
+    found.ifPresent(rule -> {
+      boolean anyOrigin = rule.origins().contains("*");
+      exchange
+          .header("Access-Control-Allow-Origin", anyOrigin ? "*" : origin)
+          .header("Access-Control-Allow-Credentials", anyOrigin ? "" : "true")
+          .header("Access-Control-Allow-Methods", String.join(", ", rule.methods()))
+          .header("Access-Control-Expose-Headers", String.join(", ", rule.exposed()))
+          .header("Access-Control-Max-Age", rule.maxAge());
+    });
     return found.isPresent();
   }
 }

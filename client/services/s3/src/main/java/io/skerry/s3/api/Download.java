@@ -178,11 +178,10 @@ final class Download {
     }
     if (partNumber > 0 && !head.partChecksums().isEmpty()) {
       Checksum.ofStored(head.partChecksums().get(partNumber - 1))
-          .ifPresent(
-              it ->
-                  exchange
-                      .header(it.algorithm().header(), it.value())
-                      .header("x-amz-checksum-type", whole.type()));
+          .ifPresent(it ->
+              exchange
+                  .header(it.algorithm().header(), it.value())
+                  .header("x-amz-checksum-type", whole.type()));
     } else if (selected.length() == status.size()) {
       ObjectWrites.describe(exchange, whole);
     }

@@ -199,9 +199,8 @@ final class Listing {
         .add("LastModified", object.modified())
         .add("ETag", Conditions.quote(object.etag()));
     Checksum.ofStored(object.checksum())
-        .ifPresent(
-            it ->
-                xml.add("ChecksumAlgorithm", it.algorithm().name()).add("ChecksumType", it.type()));
+        .ifPresent(it ->
+            xml.add("ChecksumAlgorithm", it.algorithm().name()).add("ChecksumType", it.type()));
     return xml.add("Size", object.size()).add("StorageClass", STORAGE_CLASS);
   }
 

@@ -32,11 +32,10 @@ final class MultipartUploads {
                 ObjectWrites.newKey(request),
                 StoredHeaders.metadata(request),
                 checksum.map(UploadChecksum::stored).orElse(""));
-    checksum.ifPresent(
-        it ->
-            call.exchange()
-                .header("x-amz-checksum-algorithm", it.algorithm().name())
-                .header("x-amz-checksum-type", it.type()));
+    checksum.ifPresent(it ->
+        call.exchange()
+            .header("x-amz-checksum-algorithm", it.algorithm().name())
+            .header("x-amz-checksum-type", it.type()));
     ObjectWrites.encrypted(call.exchange())
         .send(
             XmlWriter.document("InitiateMultipartUploadResult")
@@ -110,9 +109,8 @@ final class MultipartUploads {
         .addUser("Owner", upload.owner())
         .add("StorageClass", Listing.STORAGE_CLASS);
     UploadChecksum.of(upload)
-        .ifPresent(
-            it ->
-                xml.add("ChecksumAlgorithm", it.algorithm().name()).add("ChecksumType", it.type()));
+        .ifPresent(it ->
+            xml.add("ChecksumAlgorithm", it.algorithm().name()).add("ChecksumType", it.type()));
     return xml;
   }
 

@@ -80,12 +80,11 @@ final class ObjectProperties {
     }
     if (wanted.contains("Checksum")) {
       Checksum.ofStored(status.checksum())
-          .ifPresent(
-              it ->
-                  xml.start("Checksum")
-                      .add(it.algorithm().element(), it.value())
-                      .add("ChecksumType", it.type())
-                      .end());
+          .ifPresent(it ->
+              xml.start("Checksum")
+                  .add(it.algorithm().element(), it.value())
+                  .add("ChecksumType", it.type())
+                  .end());
     }
     if (wanted.contains("ObjectParts") && !head.partSizes().isEmpty()) {
       addParts(xml, call.request(), head);

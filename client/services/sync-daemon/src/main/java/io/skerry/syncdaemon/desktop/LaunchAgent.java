@@ -56,10 +56,9 @@ record LaunchAgent(DaemonLaunch launch) implements Autostart {
     StringBuilder variables = new StringBuilder();
     launch
         .storedVariables()
-        .forEach(
-            (name, value) ->
-                variables.append(
-                    "<key>%s</key><string>%s</string>".formatted(name, Markup.escape(value))));
+        .forEach((name, value) ->
+            variables.append(
+                "<key>%s</key><string>%s</string>".formatted(name, Markup.escape(value))));
     return """
     <?xml version="1.0" encoding="UTF-8"?>
     <plist version="1.0">

@@ -61,17 +61,15 @@ final class ControlChannel implements AutoCloseable {
   static ControlChannel listen(
       Path folder, ProcessEnvironment user, Handler handler, Consumer<String> notices) {
     ControlChannel channel = new ControlChannel();
-    channel.threads.execute(
-        () -> {
-          try {
-            channel.accept(folder, user, handler);
-          } catch (IOException | RejectedExecutionException e) {
-            if (!channel.threads.isShutdown()) {
-              notices.accept(
-                  "other commands cannot reach this sync while it runs: " + e.getMessage());
-            }
-          }
-        });
+    channel.threads.execute(() -> {
+      try {
+        channel.accept(folder, user, handler);
+      } catch (IOException | RejectedExecutionException e) {
+        if (!channel.threads.isShutdown()) {
+          notices.accept("other commands cannot reach this sync while it runs: " + e.getMessage());
+        }
+      }
+    });
     return channel;
   }
 

@@ -131,12 +131,11 @@ final class Alerts {
     long now = clock.getAsLong();
     Topic before = topics.getOrDefault(name, new Topic(job, kind, Map.of(), now));
     Map<String, Condition> conditions = new TreeMap<>();
-    details.forEach(
-        (key, detail) -> {
-          Condition old = before.conditions().get(key);
-          long since = old == null ? now : old.since();
-          conditions.put(key, new Condition(detail, since, now - since >= kind.delay().toNanos()));
-        });
+    details.forEach((key, detail) -> {
+      Condition old = before.conditions().get(key);
+      long since = old == null ? now : old.since();
+      conditions.put(key, new Condition(detail, since, now - since >= kind.delay().toNanos()));
+    });
     topics.put(name, new Topic(job, kind, conditions, before.quietUntil()));
     if (announced(name).retainAll(details.keySet()) || !pending(name).isEmpty()) {
       changes.release();
@@ -171,12 +170,11 @@ final class Alerts {
     if (topic != null) {
       topic
           .conditions()
-          .forEach(
-              (key, condition) -> {
-                if (condition.lasting() && !announced(name).contains(key)) {
-                  details.put(key, condition.detail());
-                }
-              });
+          .forEach((key, condition) -> {
+            if (condition.lasting() && !announced(name).contains(key)) {
+              details.put(key, condition.detail());
+            }
+          });
     }
     return details;
   }

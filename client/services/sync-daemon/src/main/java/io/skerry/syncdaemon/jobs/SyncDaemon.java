@@ -118,13 +118,12 @@ public final class SyncDaemon implements Closeable {
     List<Job> jobs = store.list(found::add);
     found.stream().filter(error -> !errors.contains(error)).forEach(output::error);
     errors = found;
-    runners.forEach(
-        (job, runner) -> {
-          if (!jobs.contains(job)) {
-            runners.remove(job);
-            runner.stop();
-          }
-        });
+    runners.forEach((job, runner) -> {
+      if (!jobs.contains(job)) {
+        runners.remove(job);
+        runner.stop();
+      }
+    });
     alerts.retain(jobs);
     for (Job job : jobs) {
       if (!runners.containsKey(job)) {

@@ -58,17 +58,16 @@ class DaemonControlTest {
   private <T> T run(ProcessEnvironment user, Optional<String> autostart, Callable<T> whileRunning)
       throws Exception {
     FutureTask<Boolean> daemon =
-        new FutureTask<>(
-            () -> {
-              Awaitility.await()
-                  .pollInterval(Duration.ofMillis(5))
-                  .atMost(Duration.ofMinutes(1))
-                  .until(() -> Files.deleteIfExists(home.resolve("started")));
-              try (SyncDaemon opened = SyncDaemon.open(user, SILENT)) {
-                opened.run();
-              }
-              return Files.deleteIfExists(home.resolve("running"));
-            });
+        new FutureTask<>(() -> {
+          Awaitility.await()
+              .pollInterval(Duration.ofMillis(5))
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> Files.deleteIfExists(home.resolve("started")));
+          try (SyncDaemon opened = SyncDaemon.open(user, SILENT)) {
+            opened.run();
+          }
+          return Files.deleteIfExists(home.resolve("running"));
+        });
     Thread.ofPlatform().daemon().start(daemon);
     DaemonControl control = control(user);
     assertEquals(new Outcome(false, autostart), control.start());

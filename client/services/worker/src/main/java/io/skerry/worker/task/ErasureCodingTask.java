@@ -94,10 +94,8 @@ final class ErasureCodingTask {
     List<byte[]> all =
         reader
             .readAuthentic(source, chunk, failures)
-            .orElseThrow(
-                () ->
-                    taskFailure(
-                        "no intact replica is readable (" + String.join("; ", failures) + ')'));
+            .orElseThrow(() ->
+                taskFailure("no intact replica is readable (" + String.join("; ", failures) + ')'));
     List<List<byte[]>> shards = new ArrayList<>();
     for (int i = 0; i < scheme.data(); i++) {
       shards.add(all.subList(scheme.firstBlock(blocks, i), scheme.firstBlock(blocks, i + 1)));
@@ -119,10 +117,8 @@ final class ErasureCodingTask {
       int blockIndex = i;
       ByteBuffer[] parts =
           sources.values().stream()
-              .map(
-                  part ->
-                      ByteBuffer.wrap(
-                          blockIndex < part.size() ? part.get(blockIndex) : new byte[0]))
+              .map(part ->
+                  ByteBuffer.wrap(blockIndex < part.size() ? part.get(blockIndex) : new byte[0]))
               .toArray(ByteBuffer[]::new);
       computed.add(
           row.block(parts).orElseThrow(() -> new IllegalArgumentException("a block is missing")));

@@ -160,29 +160,21 @@ final class PackSources {
   /// Returns the blocks of a chunk's entry, or empty if they are not those that its writer sent.
   Optional<List<ByteBuffer>> verify(PackSource chunk, ByteBuffer entry) {
     return PackFormat.blocks(entry, idOf(chunk.getChunk()), chunk.getLength(), task.getBlockBytes())
-        .filter(
-            blocks -> {
-              CiphertextDigest.Hasher hasher =
-                  CiphertextReader.algorithmOf(chunk.getCiphertextDigest())
-                      .hasher(task.getBlockBytes());
-              blocks.forEach(
-                  it ->
-                      hasher.addBlock(
-                          it.array(), it.arrayOffset() + it.position(), it.remaining()));
-              return ByteString.copyFrom(hasher.finish().toBytes())
-                  .equals(chunk.getCiphertextDigest());
-            });
+        .filter(blocks -> {
+          CiphertextDigest.Hasher hasher =
+              CiphertextReader.algorithmOf(chunk.getCiphertextDigest())
+                  .hasher(task.getBlockBytes());
+          blocks.forEach(
+              it -> hasher.addBlock(it.array(), it.arrayOffset() + it.position(), it.remaining()));
+          return ByteString.copyFrom(hasher.finish().toBytes()).equals(chunk.getCiphertextDigest());
+        });
   }
 
   /// Returns the other packs that were found missing or corrupt.
   List<io.skerry.proto.rpc.ChunkId> damagedPacks() {
     return damaged.stream()
-        .map(
-            it ->
-                io.skerry.proto.rpc.ChunkId.newBuilder()
-                    .setHigh(it.high())
-                    .setLow(it.low())
-                    .build())
+        .map(it ->
+            io.skerry.proto.rpc.ChunkId.newBuilder().setHigh(it.high()).setLow(it.low()).build())
         .toList();
   }
 }

@@ -63,12 +63,11 @@ final class PackWorker {
   private PackContent stat(ObjectStore store) throws StoreException {
     return store
         .stat(key)
-        .map(
-            it ->
-                PackContent.newBuilder()
-                    .setBytes((int) Math.min(it.size(), Integer.MAX_VALUE))
-                    .setTag(it.tag())
-                    .build())
+        .map(it ->
+            PackContent.newBuilder()
+                .setBytes((int) Math.min(it.size(), Integer.MAX_VALUE))
+                .setTag(it.tag())
+                .build())
         .orElse(PackContent.getDefaultInstance());
   }
 

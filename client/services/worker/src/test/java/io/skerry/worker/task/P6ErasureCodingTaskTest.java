@@ -120,16 +120,15 @@ final class P6ErasureCodingTaskTest {
   private FileReader openShards() throws IOException {
     cluster
         .files()
-        .rewriteOpenReplies(
-            reply -> {
-              reply
-                  .addErasureCodedChunksBuilder()
-                  .setChunk(reply.getGrantsBuilder(0).clearMembers().getChunk())
-                  .setFirstShard(SHARDS.get(0).getChunk())
-                  .setDataShards(SCHEME.data())
-                  .setParityShards(SCHEME.parity());
-              return reply.addAllGrants(SHARDS);
-            });
+        .rewriteOpenReplies(reply -> {
+          reply
+              .addErasureCodedChunksBuilder()
+              .setChunk(reply.getGrantsBuilder(0).clearMembers().getChunk())
+              .setFirstShard(SHARDS.get(0).getChunk())
+              .setDataShards(SCHEME.data())
+              .setParityShards(SCHEME.parity());
+          return reply.addAllGrants(SHARDS);
+        });
     return cluster.skerry().files().open(PATH);
   }
 

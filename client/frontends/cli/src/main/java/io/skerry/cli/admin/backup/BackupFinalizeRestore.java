@@ -26,10 +26,9 @@ public final class BackupFinalizeRestore extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     String backups =
         cluster.backups().backupsDeletedByFinalizing().entrySet().stream()
-            .flatMap(
-                store ->
-                    store.getValue().stream()
-                        .map(id -> ", backup " + id + " in store " + store.getKey()))
+            .flatMap(store ->
+                store.getValue().stream()
+                    .map(id -> ", backup " + id + " in store " + store.getKey()))
             .collect(Collectors.joining());
     confirmation.require(
         terminal(),

@@ -29,10 +29,8 @@ final class BackupOutput {
   /// Warns about data that no backup can contain, because the cluster has already lost it.
   static void noteLostData(Terminal terminal, ClusterAdmin cluster) throws SkerryException {
     cluster.health().problems().stream()
-        .filter(
-            it ->
-                it.code() == ProblemCode.STORE_DATA_DAMAGED
-                    || it.code() == ProblemCode.NO_GOOD_REPLICA)
+        .filter(it ->
+            it.code() == ProblemCode.STORE_DATA_DAMAGED || it.code() == ProblemCode.NO_GOOD_REPLICA)
         .forEach(it -> terminal.note("warning: " + it.description() + "; " + it.operatorAction()));
   }
 

@@ -64,10 +64,9 @@ public final class BackupVerify extends AdminCommand {
         .filter(it -> it.complete() && it.store().isPresent())
         .mapToLong(BackupStatus::id)
         .max()
-        .orElseThrow(
-            () ->
-                CommandException.of(
-                    "no store has a complete backup; run: skerry backup create --store NAME"));
+        .orElseThrow(() ->
+            CommandException.of(
+                "no store has a complete backup; run: skerry backup create --store NAME"));
   }
 
   private void print(BackupVerification result) {

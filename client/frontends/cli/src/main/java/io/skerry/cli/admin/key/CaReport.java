@@ -15,11 +15,10 @@ record CaReport(CaStatus ca) {
     }
     String state =
         ca.retiresAt()
-            .map(
-                at ->
-                    at.isAfter(Instant.now())
-                        ? "previous version accepted until " + at.truncatedTo(ChronoUnit.SECONDS)
-                        : "previous version still accepted; see skerry health")
+            .map(at ->
+                at.isAfter(Instant.now())
+                    ? "previous version accepted until " + at.truncatedTo(ChronoUnit.SECONDS)
+                    : "previous version still accepted; see skerry health")
             .orElse("active");
     terminal.line("certificate authority: version " + ca.version() + ", " + state);
     if (!ca.pendingServers().isEmpty()) {

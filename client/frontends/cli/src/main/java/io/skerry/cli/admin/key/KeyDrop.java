@@ -58,8 +58,7 @@ public final class KeyDrop extends Subcommand {
     names.subList(0, activeIndex).forEach(name -> printLine("dropped master key " + name));
     master
         .since()
-        .ifPresent(
-            since ->
-                printLine("backups created before " + since + " still require the dropped keys"));
+        .ifPresent(since ->
+            printLine("backups created before " + since + " still require the dropped keys"));
   }
 }

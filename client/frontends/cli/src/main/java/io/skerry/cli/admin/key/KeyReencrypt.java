@@ -121,10 +121,9 @@ public final class KeyReencrypt extends Subcommand {
     return (wait
             ? keys.awaitReencryption(name, limit, this::noteProgress)
             : keys.reencryption(name))
-        .orElseThrow(
-            () ->
-                CommandException.of(
-                    "/%s has never been re-encrypted; to start, run: skerry key reencrypt /%s"
-                        .formatted(name, name)));
+        .orElseThrow(() ->
+            CommandException.of(
+                "/%s has never been re-encrypted; to start, run: skerry key reencrypt /%s"
+                    .formatted(name, name)));
   }
 }

@@ -116,10 +116,9 @@ public final class NamespaceCreate extends Subcommand {
               .flatMap(it -> it.partners().stream())
               .map(PartnerSite::name)
               .distinct()
-              .map(
-                  it ->
-                      "/%s is not mirrored to %s until you link it; see: skerry mirror token --help"
-                          .formatted(created.name(), it))
+              .map(it ->
+                  "/%s is not mirrored to %s until you link it; see: skerry mirror token --help"
+                      .formatted(created.name(), it))
               .forEach(terminal()::note);
         });
   }

@@ -50,10 +50,9 @@ public final class NamespaceGrant extends Subcommand {
   public Integer call() throws IOException {
     NamespaceRole requested =
         NamespaceRole.parse(role)
-            .orElseThrow(
-                () ->
-                    CommandException.usage(
-                        "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
+            .orElseThrow(() ->
+                CommandException.usage(
+                    "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
     return AdminRunner.run(
         context(),
         List.of(),

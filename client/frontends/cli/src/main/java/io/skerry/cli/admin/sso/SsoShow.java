@@ -37,9 +37,8 @@ public final class SsoShow extends AdminCommand {
     return cluster
         .signOn()
         .provider()
-        .orElseThrow(
-            () ->
-                CommandException.of("no provider is configured; see: skerry sso configure --help"));
+        .orElseThrow(() ->
+            CommandException.of("no provider is configured; see: skerry sso configure --help"));
   }
 
   static void print(Terminal terminal, SignOn.Provider provider) {

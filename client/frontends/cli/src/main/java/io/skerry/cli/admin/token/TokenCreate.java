@@ -91,12 +91,11 @@ public final class TokenCreate extends Subcommand {
     Role requested =
         Role.parse(role)
             .filter(it -> it != Role.MIRROR)
-            .orElseThrow(
-                () ->
-                    CommandException.usage(
-                        "role must be metadata, storage, worker, user, operator, gateway, admin"
-                            + " or access, not "
-                            + role));
+            .orElseThrow(() ->
+                CommandException.usage(
+                    "role must be metadata, storage, worker, user, operator, gateway, admin"
+                        + " or access, not "
+                        + role));
     if (name.isEmpty()) {
       throw CommandException.usage("missing server or user name");
     }

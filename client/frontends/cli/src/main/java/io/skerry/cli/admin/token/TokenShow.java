@@ -42,10 +42,9 @@ public final class TokenShow extends AdminCommand {
         cluster.credentials().list(CredentialKind.TOKEN, user).stream()
             .filter(candidate -> candidate.id().equals(id))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandException.of(
-                        "this user has no access token with that ID; see: skerry token list"));
+            .orElseThrow(() ->
+                CommandException.of(
+                    "this user has no access token with that ID; see: skerry token list"));
     if (json) {
       terminal().json(token);
       return;

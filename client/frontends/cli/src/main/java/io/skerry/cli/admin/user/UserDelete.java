@@ -52,11 +52,10 @@ public final class UserDelete extends AdminCommand {
             : "deleted user " + name + "; files keep uid " + Integer.toUnsignedLong(user.uid()));
     terminal().warn(warnings);
     user.provider()
-        .map(
-            it ->
-                "this person cannot sign in again until you create a user and run:"
-                    + " skerry sso link NAME "
-                    + it.subject())
+        .map(it ->
+            "this person cannot sign in again until you create a user and run:"
+                + " skerry sso link NAME "
+                + it.subject())
         .ifPresent(terminal()::note);
   }
 }

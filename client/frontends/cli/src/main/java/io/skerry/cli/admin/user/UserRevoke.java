@@ -45,10 +45,9 @@ public final class UserRevoke extends AdminCommand {
     terminal().warn(warnings);
     user.homeSite()
         .filter(_ -> warnings.isEmpty())
-        .map(
-            it ->
-                "%s is from site %s; while that site is a primary, revoke the user there too"
-                    .formatted(name, it))
+        .map(it ->
+            "%s is from site %s; while that site is a primary, revoke the user there too"
+                .formatted(name, it))
         .ifPresent(terminal()::note);
     if (user.provider().isPresent()) {
       terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);

@@ -53,10 +53,8 @@ final class WorkloadSettings {
   private static String pod(CredentialStatus binding, WorkloadClaims claims) {
     StringBuilder environment = new StringBuilder();
     variables(binding, DIRECTORY + "/token")
-        .forEach(
-            (name, value) ->
-                environment.append(
-                    "        - {name: %s, value: %s}%n".formatted(name, quote(value))));
+        .forEach((name, value) ->
+            environment.append("        - {name: %s, value: %s}%n".formatted(name, quote(value))));
     return """
     spec:
       serviceAccountName: %s

@@ -81,11 +81,10 @@ public abstract class JobSubcommand extends Subcommand {
   /// Returns the readable jobs. Any others are reported and make the command fail.
   final List<Job> listJobs() throws IOException {
     return jobs()
-        .list(
-            error -> {
-              terminal().error(error);
-              incomplete = true;
-            });
+        .list(error -> {
+          terminal().error(error);
+          incomplete = true;
+        });
   }
 
   /// Returns the job with this name or, failing that, this folder.
@@ -96,10 +95,9 @@ public abstract class JobSubcommand extends Subcommand {
     }
     return jobs()
         .ofFolder(context().normalizedPath(operand))
-        .orElseThrow(
-            () ->
-                CommandException.of(
-                    operand + ": no such job (see: " + context().command() + " sync list)"));
+        .orElseThrow(() ->
+            CommandException.of(
+                operand + ": no such job (see: " + context().command() + " sync list)"));
   }
 
   /// Tells the cluster about a changed job, since the daemon may not be running.

@@ -64,10 +64,8 @@ final class SyncRemove extends JobSubcommand {
   private void removeRecord(SyncJobs jobs, String key) throws IOException {
     List<ReportedSyncJob> matches =
         jobs.list().stream()
-            .filter(
-                job ->
-                    key.equals(job.status().id())
-                        || key.equals(job.user() + "/" + job.status().id()))
+            .filter(job ->
+                key.equals(job.status().id()) || key.equals(job.user() + "/" + job.status().id()))
             .toList();
     if (matches.isEmpty()) {
       throw CommandException.of(

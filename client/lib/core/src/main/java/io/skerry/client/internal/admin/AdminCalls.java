@@ -446,18 +446,16 @@ public final class AdminCalls implements ClusterAdmin {
         .queryCluster(ClusterServiceGrpc.getListJobsMethod(), request)
         .getJobsList()
         .stream()
-        .flatMap(
-            info ->
-                WireEnum.JOB
-                    .find(info.getJob())
-                    .map(
-                        job ->
-                            new BackgroundJob(
-                                job,
-                                job.description(),
-                                Duration.ofMillis(info.getPausedMillis()),
-                                info.getPausedByRollback()))
-                    .stream())
+        .flatMap(info ->
+            WireEnum.JOB
+                .find(info.getJob())
+                .map(job ->
+                    new BackgroundJob(
+                        job,
+                        job.description(),
+                        Duration.ofMillis(info.getPausedMillis()),
+                        info.getPausedByRollback()))
+                .stream())
         .toList();
   }
 

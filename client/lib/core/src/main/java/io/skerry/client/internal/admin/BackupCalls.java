@@ -99,10 +99,8 @@ final class BackupCalls implements Backups {
           list().stream()
               .filter(it -> it.id() == id)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new SkerryException(
-                          ErrorCode.NOT_FOUND, "", "Backup " + id + " was released"));
+              .orElseThrow(() ->
+                  new SkerryException(ErrorCode.NOT_FOUND, "", "Backup " + id + " was released"));
       if (status.problem().isEmpty()) {
         progressNanos = System.nanoTime();
       } else if (Duration.ofNanos(System.nanoTime() - progressNanos).compareTo(problemLimit) >= 0) {

@@ -52,15 +52,14 @@ final class ClusterMapper {
         reply.getGroupsList().stream().map(ClusterMapper::group).toList(),
         reply.getNodesList().stream().map(ClusterMapper::node).toList(),
         reply.getPlacementGroupsList().stream()
-            .map(
-                pg ->
-                    new PlacementGroup(
-                        pg.getPg(),
-                        pg.getEpoch(),
-                        pg.getNodesList(),
-                        pg.getStatesList().stream().map(WireEnum.PLACEMENT_STATE::decode).toList(),
-                        pg.getReplicas(),
-                        pg.getStripe()))
+            .map(pg ->
+                new PlacementGroup(
+                    pg.getPg(),
+                    pg.getEpoch(),
+                    pg.getNodesList(),
+                    pg.getStatesList().stream().map(WireEnum.PLACEMENT_STATE::decode).toList(),
+                    pg.getReplicas(),
+                    pg.getStripe()))
             .toList(),
         reply.getMapVersion());
   }
@@ -161,9 +160,8 @@ final class ClusterMapper {
     Map<String, MirrorConfig.Role> roles = new TreeMap<>();
     namespace
         .getMirrorRolesMap()
-        .forEach(
-            (link, wire) ->
-                WireEnum.MIRROR_ROLE.find(wire).ifPresent(role -> roles.put(link, role)));
+        .forEach((link, wire) ->
+            WireEnum.MIRROR_ROLE.find(wire).ifPresent(role -> roles.put(link, role)));
     return Collections.unmodifiableMap(roles);
   }
 

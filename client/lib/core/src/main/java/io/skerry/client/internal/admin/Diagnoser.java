@@ -140,13 +140,12 @@ public final class Diagnoser implements Diagnostics {
     return cluster.groups().stream()
         .filter(it -> Subject.metadataGroup(it.group()).equals(subject))
         .findAny()
-        .map(
-            it ->
-                of(
-                    subject,
-                    Optional.of(new Diagnosis.MetadataGroup(it)),
-                    it.leader().isPresent(),
-                    health));
+        .map(it ->
+            of(
+                subject,
+                Optional.of(new Diagnosis.MetadataGroup(it)),
+                it.leader().isPresent(),
+                health));
   }
 
   static Optional<Diagnosis> placementGroup(
@@ -162,12 +161,11 @@ public final class Diagnoser implements Diagnostics {
     Subject subject = Subject.placementGroup(group.id());
     List<Diagnosis.Member> members =
         group.nodes().stream()
-            .map(
-                id ->
-                    new Diagnosis.Member(
-                        id,
-                        nodes.stream().filter(it -> it.id() == id).findAny(),
-                        group.state(id).orElse(PlacementState.FULL)))
+            .map(id ->
+                new Diagnosis.Member(
+                    id,
+                    nodes.stream().filter(it -> it.id() == id).findAny(),
+                    group.state(id).orElse(PlacementState.FULL)))
             .toList();
     List<Subject> down =
         members.stream()

@@ -71,13 +71,9 @@ final class KeyCalls implements Keys {
         key.getVersion(),
         since == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(since)),
         key.getServersList().stream()
-            .map(
-                server ->
-                    new MasterKeyStatus.Server(
-                        server.getName(),
-                        server.getUp(),
-                        server.getKeysList(),
-                        server.getVersion()))
+            .map(server ->
+                new MasterKeyStatus.Server(
+                    server.getName(), server.getUp(), server.getKeysList(), server.getVersion()))
             .toList());
   }
 
@@ -172,13 +168,9 @@ final class KeyCalls implements Keys {
         ca.getPendingServersList(),
         ca.getPendingUsersList(),
         ca.getIssuedList().stream()
-            .map(
-                it ->
-                    new CaStatus.Issued(
-                        it.getPrincipal(),
-                        it.getCertificates(),
-                        it.getTokens(),
-                        it.getSourcesList()))
+            .map(it ->
+                new CaStatus.Issued(
+                    it.getPrincipal(), it.getCertificates(), it.getTokens(), it.getSourcesList()))
             .toList());
   }
 

@@ -31,16 +31,15 @@ public final class QuotaCalls implements DirectoryQuotas {
             FindQuotaRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW)).build());
     return Optional.of(reply)
         .filter(quota -> quota.getDirectory() != 0)
-        .map(
-            quota ->
-                new DirectoryQuotaStatus(
-                    quota.getName(),
-                    quota.getDirectory(),
-                    quota.getBytes(),
-                    quota.getInodes(),
-                    quota.getMaxBytes(),
-                    quota.getMaxInodes(),
-                    quota.getScanning()));
+        .map(quota ->
+            new DirectoryQuotaStatus(
+                quota.getName(),
+                quota.getDirectory(),
+                quota.getBytes(),
+                quota.getInodes(),
+                quota.getMaxBytes(),
+                quota.getMaxInodes(),
+                quota.getScanning()));
   }
 
   @Override

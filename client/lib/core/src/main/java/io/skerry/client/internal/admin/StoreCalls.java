@@ -115,12 +115,9 @@ final class StoreCalls implements Stores {
     return list().stream()
         .filter(it -> it.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                new SkerryException(
-                    ErrorCode.NOT_FOUND,
-                    "",
-                    "no such store: " + name + "; see: skerry store list"));
+        .orElseThrow(() ->
+            new SkerryException(
+                ErrorCode.NOT_FOUND, "", "no such store: " + name + "; see: skerry store list"));
   }
 
   private static StoreSummary summary(StoreDescription description) {

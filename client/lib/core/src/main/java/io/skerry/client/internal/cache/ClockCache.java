@@ -130,9 +130,8 @@ public final class ClockCache {
     if (entry.bytes + INVALIDATION_KEY_BYTES * dependencies.size() > maxBytes / MAX_ENTRY_DIVISOR) {
       return;
     }
-    dependencies.forEach(
-        invalidationKey ->
-            entry.links.add(invalidationKeys.link(invalidationKey, entry, validity.grant())));
+    dependencies.forEach(invalidationKey ->
+        entry.links.add(invalidationKeys.link(invalidationKey, entry, validity.grant())));
     evictFor(entry.bytes);
     if (entriesIn(entry.bucket).size() == MAX_BUCKET_SIZE) {
       remove(entriesIn(entry.bucket).get(0));

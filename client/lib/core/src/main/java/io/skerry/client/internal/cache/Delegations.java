@@ -124,15 +124,14 @@ public final class Delegations implements AutoCloseable {
       throws CallFailedException {
     Optional<ListRequest> listing =
         listingCandidate(scope, kind, request)
-            .flatMap(
-                file ->
-                    scope
-                        .lookupDetector()
-                        .suggestListing(
-                            principal,
-                            file,
-                            scope.stream().isHighLatency(),
-                            SuspendAwareClock.nanos()));
+            .flatMap(file ->
+                scope
+                    .lookupDetector()
+                    .suggestListing(
+                        principal,
+                        file,
+                        scope.stream().isHighLatency(),
+                        SuspendAwareClock.nanos()));
     if (listing.isEmpty()) {
       return Optional.empty();
     }
@@ -251,11 +250,8 @@ public final class Delegations implements AutoCloseable {
       scope.cache().complete(pending, response, delegated, kind.ttl());
       if (delegated.isPresent() && !kind.absent().test(response)) {
         listingCandidate(scope, kind, request)
-            .ifPresent(
-                file ->
-                    scope
-                        .lookupDetector()
-                        .recordLookup(principal, file, SuspendAwareClock.nanos()));
+            .ifPresent(file ->
+                scope.lookupDetector().recordLookup(principal, file, SuspendAwareClock.nanos()));
       }
       return response;
     } finally {
@@ -349,10 +345,9 @@ public final class Delegations implements AutoCloseable {
     if (leased.isPresent() && nearbyFollower(namespace, principal).isEmpty()) {
       scope.stream().touch();
     }
-    return leased.map(
-        it ->
-            new ClockCache.LeasedResponse(
-                it.response(), it.invalidationKeys(), toNanoTime(it.untilNanos())));
+    return leased.map(it ->
+        new ClockCache.LeasedResponse(
+            it.response(), it.invalidationKeys(), toNanoTime(it.untilNanos())));
   }
 
   /// Invalidates the entries that a local mutation will affect, before it is sent. Returns empty if

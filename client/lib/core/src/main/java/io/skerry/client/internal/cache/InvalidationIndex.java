@@ -123,11 +123,10 @@ final class InvalidationIndex<T> {
   /// Groups keys by grant, as the protocol requires.
   static List<DelegationInfo> byGrant(Map<Long, Long> keys) {
     Map<Long, DelegationInfo.Builder> byGrant = new HashMap<>();
-    keys.forEach(
-        (key, last) ->
-            byGrant
-                .computeIfAbsent(last, grant -> DelegationInfo.newBuilder().setSequence(grant))
-                .addInvalidationKeys(key));
+    keys.forEach((key, last) ->
+        byGrant
+            .computeIfAbsent(last, grant -> DelegationInfo.newBuilder().setSequence(grant))
+            .addInvalidationKeys(key));
     List<DelegationInfo> grants = new ArrayList<>(byGrant.size());
     byGrant.values().forEach(entry -> grants.add(entry.build()));
     return grants;

@@ -148,10 +148,9 @@ final class MetadataCache {
   synchronized Optional<ClockCache.LeasedResponse> getLeased(CacheKey key) {
     return responses
         .get(key)
-        .map(
-            it ->
-                new ClockCache.LeasedResponse(
-                    it.response(), it.invalidationKeys(), leasedUntilNanos(key, it.response())))
+        .map(it ->
+            new ClockCache.LeasedResponse(
+                it.response(), it.invalidationKeys(), leasedUntilNanos(key, it.response())))
         .filter(it -> it.untilNanos() - nanoClock.getAsLong() > 0);
   }
 
@@ -188,13 +187,9 @@ final class MetadataCache {
       DelegationInfo granted = validGrant(pending, Optional.of(ListedEntries.grant(page)));
       if (granted.getInvalidationKeysCount() > 0) {
         Validity validity = validity(pending, granted, CacheableQuery.STAT.ttl());
-        parts.forEach(
-            part ->
-                responses.put(
-                    pending.keyOf(part.request()),
-                    part.response(),
-                    part.invalidationKeys(),
-                    validity));
+        parts.forEach(part ->
+            responses.put(
+                pending.keyOf(part.request()), part.response(), part.invalidationKeys(), validity));
       }
     }
   }
@@ -334,10 +329,8 @@ final class MetadataCache {
   /// Returns whether the directory's cached name set proves that the file does not exist.
   private synchronized boolean isKnownAbsent(Principal principal, FileRef file) {
     return siblings(principal.siblingsKey(file), nanoClock.getAsLong())
-        .filter(
-            nameSet ->
-                Collections.binarySearch(nameSet.getDigestsList(), CacheKeys.name(file).digest())
-                    < 0)
+        .filter(nameSet ->
+            Collections.binarySearch(nameSet.getDigestsList(), CacheKeys.name(file).digest()) < 0)
         .filter(nameSet -> !localNames.contains(nameSet.getDirectory(), CacheKeys.name(file)))
         .isPresent();
   }

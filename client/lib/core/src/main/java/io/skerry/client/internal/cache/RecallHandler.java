@@ -40,11 +40,10 @@ final class RecallHandler {
       return;
     }
     try {
-      executor.execute(
-          () -> {
-            current.get().invalidate(scope, inodes);
-            acknowledge.run();
-          });
+      executor.execute(() -> {
+        current.get().invalidate(scope, inodes);
+        acknowledge.run();
+      });
     } catch (RejectedExecutionException e) {
       // The client is closing, or the recall queue is full.
     }

@@ -268,15 +268,13 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
         }
       }
       retained.keySet().retainAll(open.keySet());
-      retained.forEach(
-          (file, handle) ->
-              byNamespace.computeIfAbsent(file.namespace(), any -> new ArrayList<>()).add(handle));
+      retained.forEach((file, handle) ->
+          byNamespace.computeIfAbsent(file.namespace(), any -> new ArrayList<>()).add(handle));
       chunkLeaseExecutors.keySet().retainAll(byNamespace.keySet()); // idle threads time out
     }
     byNamespace.keySet().removeAll(busy);
-    byNamespace.forEach(
-        (namespace, files) ->
-            startRenewal(namespace, files, released.getOrDefault(namespace, Set.of())));
+    byNamespace.forEach((namespace, files) ->
+        startRenewal(namespace, files, released.getOrDefault(namespace, Set.of())));
   }
 
   private void startRenewal(String namespace, List<OpenFile> files, Set<Long> released) {

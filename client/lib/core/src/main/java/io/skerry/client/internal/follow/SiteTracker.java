@@ -181,10 +181,9 @@ final class SiteTracker implements AutoCloseable {
     if (!reply.getSite().getCluster().equals(site.cluster())) {
       throw SkerryException.of(ErrorCode.WRONG_CLUSTER, known.name(site.cluster()));
     }
-    update(
-        it ->
-            it.with(PartnerMessages.locations(reply), reply.getNamesList(), reply.getDigest())
-                .withHomeSilent(it.homeSilent() && site != home));
+    update(it ->
+        it.with(PartnerMessages.locations(reply), reply.getNamesList(), reply.getDigest())
+            .withHomeSilent(it.homeSilent() && site != home));
     startMonitor();
   }
 
@@ -245,12 +244,8 @@ final class SiteTracker implements AutoCloseable {
     KnownLocations now = known;
     return sites.values().stream()
         .flatMap(it -> it.refusal().stream())
-        .flatMap(
-            it ->
-                it
-                    .describe(now, scope)
-                    .map(text -> new Refusal(text, it.isFinal(now, scope)))
-                    .stream())
+        .flatMap(it ->
+            it.describe(now, scope).map(text -> new Refusal(text, it.isFinal(now, scope))).stream())
         .max(Comparator.comparing(Refusal::isFinal));
   }
 

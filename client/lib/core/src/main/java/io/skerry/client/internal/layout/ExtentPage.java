@@ -235,22 +235,20 @@ public record ExtentPage(
   /// Returns the run from `position` to the next extent boundary, or to `end` if that is sooner.
   public DataRun run(long position, long end) {
     return extentAt(position)
-        .map(
-            extent ->
-                new DataRun(
-                    Math.min(end, extent.offset() + extent.length()) - position,
-                    Optional.of(extent.located().chunk()),
-                    extent.salt(),
-                    extent.chunkOffset() + (int) (position - extent.offset()),
-                    extent.chunkLength()))
-        .orElseGet(
-            () ->
-                new DataRun(
-                    Math.min(end, holeEnd(position)) - position,
-                    Optional.empty(),
-                    ChunkSalt.NONE,
-                    0,
-                    0));
+        .map(extent ->
+            new DataRun(
+                Math.min(end, extent.offset() + extent.length()) - position,
+                Optional.of(extent.located().chunk()),
+                extent.salt(),
+                extent.chunkOffset() + (int) (position - extent.offset()),
+                extent.chunkLength()))
+        .orElseGet(() ->
+            new DataRun(
+                Math.min(end, holeEnd(position)) - position,
+                Optional.empty(),
+                ChunkSalt.NONE,
+                0,
+                0));
   }
 
   private static long locationEnd(LocatedExtent extent, long position) {

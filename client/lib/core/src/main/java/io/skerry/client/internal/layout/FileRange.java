@@ -83,13 +83,12 @@ public record FileRange(long position, int length, Optional<LocatedExtent> exten
             .located()
             .erasureCoded()
             .map(ShardLocations::scheme)
-            .map(
-                scheme -> {
-                  int shard =
-                      scheme.shardOf(
-                          blocks, chunkOffset(dataExtent, position) / dataExtent.blockBytes());
-                  return scheme.firstBlock(blocks, shard + 1);
-                })
+            .map(scheme -> {
+              int shard =
+                  scheme.shardOf(
+                      blocks, chunkOffset(dataExtent, position) / dataExtent.blockBytes());
+              return scheme.firstBlock(blocks, shard + 1);
+            })
             .orElse(blocks);
     return dataExtent.offset() - dataExtent.chunkOffset() + (long) end * dataExtent.blockBytes();
   }

@@ -137,14 +137,13 @@ public record KnownLocations(
   public KnownLocations withLater(KnownLocations other) {
     Map<String, Route> next = new HashMap<>(routes);
     Map<String, PartnerSite> described = new HashMap<>(sites);
-    other.routes.forEach(
-        (name, theirs) -> {
-          Route own = routes.get(name);
-          if (own != null && theirs.sinceMillis() > own.sinceMillis()) {
-            next.put(name, theirs);
-            other.sites.forEach(described::putIfAbsent);
-          }
-        });
+    other.routes.forEach((name, theirs) -> {
+      Route own = routes.get(name);
+      if (own != null && theirs.sinceMillis() > own.sinceMillis()) {
+        next.put(name, theirs);
+        other.sites.forEach(described::putIfAbsent);
+      }
+    });
     return new KnownLocations(home, next, described, digests, homeSilent, homeNames);
   }
 }

@@ -59,16 +59,15 @@ public record LocationFile(Path path) {
     known.sites().values().forEach(it -> stored.addSites(PartnerMessages.message(it)));
     known
         .routes()
-        .forEach(
-            (name, route) ->
-                stored.addRoutes(
-                    StoredRoute.newBuilder()
-                        .setNamespace(name)
-                        .setCluster(route.cluster())
-                        .setSinceMillis(route.sinceMillis())
-                        .setStanding(route.standing().name())
-                        .addAllHandovers(PartnerMessages.messages(route.handovers()))
-                        .addAllClusters(route.clusters())));
+        .forEach((name, route) ->
+            stored.addRoutes(
+                StoredRoute.newBuilder()
+                    .setNamespace(name)
+                    .setCluster(route.cluster())
+                    .setSinceMillis(route.sinceMillis())
+                    .setStanding(route.standing().name())
+                    .addAllHandovers(PartnerMessages.messages(route.handovers()))
+                    .addAllClusters(route.clusters())));
     return stored.build();
   }
 

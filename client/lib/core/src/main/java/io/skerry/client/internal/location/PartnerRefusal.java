@@ -26,15 +26,14 @@ public record PartnerRefusal(String site, String reason, Map<String, Long> since
     Map<String, String> primaries = new HashMap<>();
     known
         .routes()
-        .forEach(
-            (name, route) -> {
-              if (route.clusters().contains(cluster)
-                  && !route.cluster().equals(cluster)
-                  && route.standing() != Route.Standing.REPLICA
-                  && !accepted.contains(name)) {
-                primaries.put(name, route.cluster());
-              }
-            });
+        .forEach((name, route) -> {
+          if (route.clusters().contains(cluster)
+              && !route.cluster().equals(cluster)
+              && route.standing() != Route.Standing.REPLICA
+              && !accepted.contains(name)) {
+            primaries.put(name, route.cluster());
+          }
+        });
     PartnerSite partner = known.sites().get(cluster);
     if (partner == null || primaries.isEmpty()) {
       return Optional.empty();

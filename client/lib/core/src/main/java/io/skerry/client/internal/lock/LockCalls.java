@@ -237,14 +237,13 @@ public final class LockCalls implements FileLocks {
   }
 
   private void releaseLater(RemotePath path, HeldLocks.FileId file, LockSpec spec) {
-    heldLocks.scheduleRetry(
-        () -> {
-          try {
-            release(path, file, spec, /* onlyIfPending= */ true);
-          } catch (SkerryException e) {
-            releaseLater(path, file, spec);
-          }
-        });
+    heldLocks.scheduleRetry(() -> {
+      try {
+        release(path, file, spec, /* onlyIfPending= */ true);
+      } catch (SkerryException e) {
+        releaseLater(path, file, spec);
+      }
+    });
   }
 
   /// Resolves a path to its inode, with a stat unless the path is inode-based.

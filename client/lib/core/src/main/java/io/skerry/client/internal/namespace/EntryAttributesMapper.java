@@ -34,9 +34,8 @@ public final class EntryAttributesMapper {
     attributes.group().ifPresent(message::setGroup);
     attributes
         .xattrs()
-        .forEach(
-            (name, value) ->
-                message.addXattrsBuilder().setName(name).setValue(ByteString.copyFrom(value)));
+        .forEach((name, value) ->
+            message.addXattrsBuilder().setName(name).setValue(ByteString.copyFrom(value)));
     attributes.acl().forEach(entry -> message.addAcl(AttributeCalls.message(entry)));
     attributes.defaultAcl().forEach(entry -> message.addDefaultAcl(AttributeCalls.message(entry)));
     return message.build();

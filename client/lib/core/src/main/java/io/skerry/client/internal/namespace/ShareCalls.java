@@ -160,11 +160,10 @@ public final class ShareCalls implements Shares {
         .queryCluster(ShareServiceGrpc.getListSharesMethod(), request)
         .getSharesList()
         .stream()
-        .filter(
-            it ->
-                it.getPath().isEmpty()
-                    ? parsed.names().isEmpty()
-                    : overlap(it.getPath() + "/", selected))
+        .filter(it ->
+            it.getPath().isEmpty()
+                ? parsed.names().isEmpty()
+                : overlap(it.getPath() + "/", selected))
         .sorted(
             Comparator.comparing(ShareInfo::getPath)
                 .thenComparing(it -> it.getShare().getGrantee()))

@@ -389,11 +389,10 @@ public final class ContentReader {
     } else if (!refreshQueued.getAndSet(true)) {
       context
           .leases()
-          .runInBackground(
-              () -> {
-                refreshQueued.set(false);
-                pagesToRenew().forEach(this::renewPage);
-              });
+          .runInBackground(() -> {
+            refreshQueued.set(false);
+            pagesToRenew().forEach(this::renewPage);
+          });
     }
   }
 

@@ -276,10 +276,9 @@ public final class RangeFetch {
     PlaintextRange plain =
         target
             .filter(buffer -> aligned)
-            .orElseGet(
-                () ->
-                    PlaintextRange.of(
-                        arrays.acquire(plainBytes(extent)), range.skip(), range.length()));
+            .orElseGet(() ->
+                PlaintextRange.of(
+                    arrays.acquire(plainBytes(extent)), range.skip(), range.length()));
     PlaintextBlocks blocks = plain.blocks(cipher);
     int expected = range.firstBlock();
     int end = expected + range.blocks();

@@ -429,11 +429,10 @@ public final class MetadataRouter {
     return timeoutMessage(search.triedServers())
         + search
             .unreachableLeader()
-            .map(
-                leader ->
-                    leader
-                        + " is the reported leader; check that it is reachable from this"
-                        + " host, and run skerry health.")
+            .map(leader ->
+                leader
+                    + " is the reported leader; check that it is reachable from this"
+                    + " host, and run skerry health.")
             .orElse(QUORUM_ADVICE)
         + search.reasons()
         + search.retryReason().map(reason -> " Last server response: " + reason + '.').orElse("");

@@ -31,9 +31,8 @@ final class QuorumAssessment {
   private record View(DescribeServerReply server, GroupReplicaInfo replica) {
     boolean reachesMajority(List<String> voters) {
       return voters.stream()
-              .filter(
-                  it ->
-                      it.equals(server.getAddress()) || server.getConnectedPeersList().contains(it))
+              .filter(it ->
+                  it.equals(server.getAddress()) || server.getConnectedPeersList().contains(it))
               .count()
           > voters.size() / 2;
     }
@@ -74,14 +73,13 @@ final class QuorumAssessment {
   boolean isConfirmed() {
     return !groups.isEmpty()
         && groups().stream()
-            .allMatch(
-                group ->
-                    group.state() == State.AVAILABLE
-                        && group.replicas().stream()
-                                .map(Replica::server)
-                                .filter(group.voters()::contains)
-                                .count()
-                            > group.voters().size() / 2);
+            .allMatch(group ->
+                group.state() == State.AVAILABLE
+                    && group.replicas().stream()
+                            .map(Replica::server)
+                            .filter(group.voters()::contains)
+                            .count()
+                        > group.voters().size() / 2);
   }
 
   List<Group> groups() {

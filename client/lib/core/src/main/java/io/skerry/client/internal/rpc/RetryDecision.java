@@ -84,9 +84,8 @@ public record RetryDecision(
         .filter(detail -> ErrorCode.ofNumber(detail.getCode()) == ErrorCode.UNAVAILABLE)
         .map(ErrorDetail::getMessage)
         .filter(message -> !message.isEmpty())
-        .or(
-            () ->
-                cause(failure, UnknownHostException.class).map(e -> "cannot resolve the host name"))
+        .or(() ->
+            cause(failure, UnknownHostException.class).map(e -> "cannot resolve the host name"))
         .or(() -> cause(failure, CertificateException.class).map(ErrorTrailer::reason));
   }
 

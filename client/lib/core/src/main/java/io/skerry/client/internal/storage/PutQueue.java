@@ -127,12 +127,11 @@ final class PutQueue {
     /// Stops waiting for one chunk, and cancels the call if it was the last.
     private void cancel(int index) {
       try {
-        loop.execute(
-            () -> {
-              if (take(index).isPresent() && pending.isEmpty()) {
-                call.cancel("no chunk is needed any more", null);
-              }
-            });
+        loop.execute(() -> {
+          if (take(index).isPresent() && pending.isEmpty()) {
+            call.cancel("no chunk is needed any more", null);
+          }
+        });
       } catch (RejectedExecutionException e) {
         // Closing the client has cancelled the call.
       }

@@ -36,11 +36,10 @@ final class PinnedCaVerifier extends X509ExtendedTrustManager {
         Stream.of(chain)
             .filter(it -> JoinToken.fingerprint(it).equals(fingerprint))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CertificateException(
-                        "the server belongs to another cluster, or the token predates"
-                            + " a CA rotation: its CA does not match the token"));
+            .orElseThrow(() ->
+                new CertificateException(
+                    "the server belongs to another cluster, or the token predates"
+                        + " a CA rotation: its CA does not match the token"));
     if (!new TrustBundle(List.of(ca)).trusts(List.of(chain))) {
       throw new CertificateException("the server's certificate is not signed by the cluster's CA");
     }

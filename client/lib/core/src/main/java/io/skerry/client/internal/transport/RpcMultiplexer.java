@@ -73,10 +73,9 @@ final class RpcMultiplexer extends ClientCall.Listener<CallReplyBatch> {
     PendingCall call = new PendingCall();
     pending.put(callId, call);
     try {
-      terminalError.ifPresent(
-          failure -> {
-            throw failure;
-          });
+      terminalError.ifPresent(failure -> {
+        throw failure;
+      });
       queue.add(
           Call.newBuilder()
               .setCallId(callId)

@@ -277,14 +277,13 @@ public final class ContentWriter {
     checkOpen();
     checkTime(path, attributes.atime());
     checkTime(path, attributes.mtime());
-    runResumably(
-        () -> {
-          resume();
-          List<NewChunk> stored = chunks.takeAll();
-          if (!stored.isEmpty() || commits.needsCommit()) {
-            commit(stored, attributes);
-          }
-        });
+    runResumably(() -> {
+      resume();
+      List<NewChunk> stored = chunks.takeAll();
+      if (!stored.isEmpty() || commits.needsCommit()) {
+        commit(stored, attributes);
+      }
+    });
     refusedWrite = Optional.empty();
     lock = Optional.empty();
   }
@@ -324,11 +323,10 @@ public final class ContentWriter {
   /// Commits, then shrinks or zero-extends the file.
   synchronized void truncate(long size) throws SkerryException {
     sync();
-    runResumably(
-        () ->
-            commits.setStatus(
-                IncrementalExtentRemoval.truncate(
-                    size, this::truncateOnce, () -> context.calls().size(lease.inodePath()))));
+    runResumably(() ->
+        commits.setStatus(
+            IncrementalExtentRemoval.truncate(
+                size, this::truncateOnce, () -> context.calls().size(lease.inodePath()))));
   }
 
   private FileStatus truncateOnce(long size) throws SkerryException {
@@ -429,9 +427,8 @@ public final class ContentWriter {
   public synchronized FileStatus status() {
     return commits
         .status()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(path + " does not exist until the first sync or close"));
+        .orElseThrow(() ->
+            new IllegalStateException(path + " does not exist until the first sync or close"));
   }
 
   public synchronized long position() {

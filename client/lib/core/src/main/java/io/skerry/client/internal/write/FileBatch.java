@@ -300,15 +300,14 @@ public final class FileBatch {
   private Map<ChunkId, LocatedChunk> tryReserve(
       IdentityHashMap<Item, LocatedChunk> chunks, int inlineBytes) {
     List<ChunkReservationInfo> requests = new ArrayList<>();
-    chunks.forEach(
-        (item, chunk) -> {
-          int size = item.content().remaining();
-          if (size > Math.max(inlineBytes, chunk.terms().maxBytes())
-              && size <= ChunkUpload.MAX_PUT_BYTES) {
-            var reserver = new ChunkReserver(context, item.path(), item.path().reference(), false);
-            requests.add(reserver.request(chunk, size, size));
-          }
-        });
+    chunks.forEach((item, chunk) -> {
+      int size = item.content().remaining();
+      if (size > Math.max(inlineBytes, chunk.terms().maxBytes())
+          && size <= ChunkUpload.MAX_PUT_BYTES) {
+        var reserver = new ChunkReserver(context, item.path(), item.path().reference(), false);
+        requests.add(reserver.request(chunk, size, size));
+      }
+    });
     try {
       return requests.isEmpty()
           ? Map.of()

@@ -85,12 +85,11 @@ final class ContentCacheTest {
   private void warmCache() throws Exception {
     try (Skerry first = connect()) {
       await()
-          .until(
-              () -> {
-                long missed = first.contentCache().missedBytes();
-                assertReads(first);
-                return first.contentCache().missedBytes() == missed;
-              });
+          .until(() -> {
+            long missed = first.contentCache().missedBytes();
+            assertReads(first);
+            return first.contentCache().missedBytes() == missed;
+          });
       assertTrue(first.contentCache().problem().isEmpty());
     }
   }

@@ -78,11 +78,10 @@ final class FollowerReadsTest {
   private Skerry connectAndDiscover() {
     Skerry client = Skerry.connect(config().withMetadataStaleness(STALENESS));
     await()
-        .until(
-            () -> {
-              statUncached(client);
-              return !followerService.statRequests().isEmpty();
-            });
+        .until(() -> {
+          statUncached(client);
+          return !followerService.statRequests().isEmpty();
+        });
     return client;
   }
 

@@ -96,11 +96,10 @@ final class VectoredReadTest {
     FutureTask<Boolean> read;
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
       read =
-          new FutureTask<>(
-              () -> {
-                reader.read(ranges);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            reader.read(ranges);
+            return true;
+          });
       new Thread(read).start();
       // One range causes at most three requests in the first 5 s, so a fourth proves parallelism.
       await().atMost(Duration.ofSeconds(5)).until(() -> reads() >= ranges.size());

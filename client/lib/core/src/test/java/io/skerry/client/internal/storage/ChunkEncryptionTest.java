@@ -128,12 +128,11 @@ final class ChunkEncryptionTest {
   void p4AnyChangedBitIsDetected() {
     byte[] encrypted = encrypt(CHUNK, 1, new byte[100]);
     IntStream.range(0, encrypted.length * 8)
-        .forEach(
-            bit -> {
-              byte[] changed = encrypted.clone();
-              changed[bit / 8] ^= (byte) (1 << bit % 8);
-              assertFalse(decrypts(CHUNK, 1, changed), "bit " + bit);
-            });
+        .forEach(bit -> {
+          byte[] changed = encrypted.clone();
+          changed[bit / 8] ^= (byte) (1 << bit % 8);
+          assertFalse(decrypts(CHUNK, 1, changed), "bit " + bit);
+        });
   }
 
   @Test

@@ -167,11 +167,10 @@ final class HedgedReadTest {
 
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(
-              () -> {
-                readHedged(request, fixture.nodes());
-                return fixture.nodes().isSuspect(1);
-              });
+          .until(() -> {
+            readHedged(request, fixture.nodes());
+            return fixture.nodes().isSuspect(1);
+          });
     }
   }
 

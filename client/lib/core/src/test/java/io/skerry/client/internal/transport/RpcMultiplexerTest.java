@@ -154,13 +154,12 @@ final class RpcMultiplexerTest {
   @Test
   void interruptCancelsCallAndPreservesFlag() throws Exception {
     Thread caller =
-        new Thread(
-            () -> {
-              StatusRuntimeException failure =
-                  assertThrows(StatusRuntimeException.class, () -> stat(TIMEOUT_MILLIS));
-              assertEquals(Status.Code.CANCELLED, failure.getStatus().getCode());
-              assertTrue(Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          StatusRuntimeException failure =
+              assertThrows(StatusRuntimeException.class, () -> stat(TIMEOUT_MILLIS));
+          assertEquals(Status.Code.CANCELLED, failure.getStatus().getCode());
+          assertTrue(Thread.currentThread().isInterrupted());
+        });
     List<Throwable> uncaught = Collections.synchronizedList(new ArrayList<>());
     caller.setUncaughtExceptionHandler((thread, failure) -> uncaught.add(failure));
     caller.start();

@@ -84,9 +84,8 @@ final class ManyWritersTest {
 
     assertTrue(
         cluster.files().commits().stream()
-            .allMatch(
-                commit ->
-                    commit.getChunksList().stream().noneMatch(c -> c.getLength() == initialBytes)),
+            .allMatch(commit ->
+                commit.getChunksList().stream().noneMatch(c -> c.getLength() == initialBytes)),
         "idle writers must not commit");
     for (FileWriter writer : idle) {
       writer.write(content, initialBytes, CHUNK - initialBytes);

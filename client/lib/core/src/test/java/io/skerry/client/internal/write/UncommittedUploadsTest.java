@@ -44,13 +44,9 @@ final class UncommittedUploadsTest {
 
       int before = sessions.renewed();
       await()
-          .until(
-              () ->
-                  sessions.renewals().stream()
-                          .skip(before)
-                          .filter(RenewSessionRequest::getIdle)
-                          .count()
-                      > 1);
+          .until(() ->
+              sessions.renewals().stream().skip(before).filter(RenewSessionRequest::getIdle).count()
+                  > 1);
       assertEquals(Set.of(List.of(1, 2), List.of(1, 2, 3)), reportedReplicaSets());
 
       writer.sync();
@@ -133,11 +129,10 @@ final class UncommittedUploadsTest {
   private void loseSession(FileSystem files) {
     sessions.expire();
     await()
-        .until(
-            () -> {
-              files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
-              return sessions.opened() == 2;
-            });
+        .until(() -> {
+          files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
+          return sessions.opened() == 2;
+        });
   }
 
   private Set<List<Integer>> reportedReplicaSets() {

@@ -142,10 +142,9 @@ final class ClusterHandovers implements Relocatable {
     return next.from().equals(previous.to())
         && (!next.failover()
             || next.recoveryPoint()
-                .filter(
-                    it ->
-                        next.to().equals(previous.from())
-                            || it.sourceTime().toEpochMilli() >= previous.atMillis())
+                .filter(it ->
+                    next.to().equals(previous.from())
+                        || it.sourceTime().toEpochMilli() >= previous.atMillis())
                 .isPresent());
   }
 

@@ -21,14 +21,13 @@ final class ClusterSources implements Sources {
   ClusterSources(ClusterTree tree, Map<String, Entry> expected) {
     this.tree = tree;
     List<String> paths = new ArrayList<>();
-    expected.forEach(
-        (path, entry) -> {
-          try {
-            paths.add(ClusterSource.pinned(tree, path, entry));
-          } catch (IOException e) {
-            // Recurs when the file is opened.
-          }
-        });
+    expected.forEach((path, entry) -> {
+      try {
+        paths.add(ClusterSource.pinned(tree, path, entry));
+      } catch (IOException e) {
+        // Recurs when the file is opened.
+      }
+    });
     List<OpenOutcome> outcomes = tree.files().openAll(paths);
     for (int i = 0; i < paths.size(); i++) {
       unclaimed.put(paths.get(i), outcomes.get(i));

@@ -61,13 +61,12 @@ final class ConflictResolver {
 
   ConflictPolicy policy(Item item) {
     return decision(item)
-        .map(
-            choice ->
-                switch (choice) {
-                  case LOCAL -> ConflictPolicy.LOCAL;
-                  case REMOTE -> ConflictPolicy.REMOTE;
-                  case BOTH -> ConflictPolicy.KEEP_BOTH;
-                })
+        .map(choice ->
+            switch (choice) {
+              case LOCAL -> ConflictPolicy.LOCAL;
+              case REMOTE -> ConflictPolicy.REMOTE;
+              case BOTH -> ConflictPolicy.KEEP_BOTH;
+            })
         .orElseGet(() -> pair.options().conflicts().apply(item.path()));
   }
 
@@ -75,14 +74,12 @@ final class ConflictResolver {
   private Optional<Conflict.Choice> decision(Item item) {
     return Optional.ofNullable(decisions.get(item.path()))
         .map(Conflict.Choice::valueOf)
-        .filter(
-            choice ->
-                choice == Conflict.Choice.BOTH
-                    || reported
-                        .getOrDefault(item.path(), "")
-                        .contains(
-                            version(
-                                item, choice == Conflict.Choice.LOCAL ? Side.REMOTE : Side.LOCAL)));
+        .filter(choice ->
+            choice == Conflict.Choice.BOTH
+                || reported
+                    .getOrDefault(item.path(), "")
+                    .contains(
+                        version(item, choice == Conflict.Choice.LOCAL ? Side.REMOTE : Side.LOCAL)));
   }
 
   private static String version(Item item, Side side) {
@@ -95,11 +92,10 @@ final class ConflictResolver {
     String versions = version(item, Side.LOCAL) + version(item, Side.REMOTE);
     if (!versions.equals(reported.put(item.path(), versions))) {
       decisions.remove(item.path());
-      state.update(
-          () -> {
-            state.removeProperty(ConflictRegistry.DECISIONS, item.path());
-            state.setProperty(ConflictRegistry.MANUAL, item.path(), versions);
-          });
+      state.update(() -> {
+        state.removeProperty(ConflictRegistry.DECISIONS, item.path());
+        state.setProperty(ConflictRegistry.MANUAL, item.path(), versions);
+      });
     }
   }
 
@@ -224,14 +220,13 @@ final class ConflictResolver {
     Digest digest = Chunker.split(theirs).fingerprint();
     Entry ancestor =
         Entry.file(written.id(), 0, theirs.length, step.agreedAttributes()).withoutStamp();
-    state.update(
-        () -> {
-          state.removeIntent(path);
-          state.put(
-              path,
-              new Entries(ancestor.withDigest(digest), remote.withDigest(digest)),
-              AgreedContent.NONE.withText(Optional.of(theirs)));
-        });
+    state.update(() -> {
+      state.removeIntent(path);
+      state.put(
+          path,
+          new Entries(ancestor.withDigest(digest), remote.withDigest(digest)),
+          AgreedContent.NONE.withText(Optional.of(theirs)));
+    });
     tracker.changed(step);
     tracker.revisit(path);
     return true;

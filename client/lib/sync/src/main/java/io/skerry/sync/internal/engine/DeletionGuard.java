@@ -168,15 +168,14 @@ final class DeletionGuard {
             && 2 * (remaining - before.emptied()) < after.peak();
     if (mode != Pass.Mode.DRY_RUN) {
       pair.state()
-          .update(
-              () -> {
-                if (gradual && !atOnce) {
-                  pair.state().setProperty(GROUP, UNDER_WAY, after.directory());
-                } else if (!othersHeld) {
-                  pair.state().removeProperty(GROUP, UNDER_WAY);
-                }
-                store(atOnce || gradual ? new Window(0, 0, 0, 0, "") : after);
-              });
+          .update(() -> {
+            if (gradual && !atOnce) {
+              pair.state().setProperty(GROUP, UNDER_WAY, after.directory());
+            } else if (!othersHeld) {
+              pair.state().removeProperty(GROUP, UNDER_WAY);
+            }
+            store(atOnce || gradual ? new Window(0, 0, 0, 0, "") : after);
+          });
     }
     return atOnce || gradual;
   }

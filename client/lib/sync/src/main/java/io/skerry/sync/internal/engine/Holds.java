@@ -32,11 +32,10 @@ final class Holds {
       return problems;
     }
     return problems.stream()
-        .map(
-            it ->
-                it.kind().awaitsConfirmation() && !wasReported(it)
-                    ? new Problem(it.path(), Problem.Kind.QUEUED, it.message(), it.bytes())
-                    : it)
+        .map(it ->
+            it.kind().awaitsConfirmation() && !wasReported(it)
+                ? new Problem(it.path(), Problem.Kind.QUEUED, it.message(), it.bytes())
+                : it)
         .toList();
   }
 }

@@ -90,11 +90,10 @@ final class IgnoredRemnants {
     return item.on(side.other()).isAbsent()
         && tree.descendants(item.path()).stream().anyMatch(it -> isIgnored(it, side))
         && tree.descendants(item.path()).stream()
-            .allMatch(
-                it ->
-                    it.on(side).isDirectory()
-                        || isIgnored(it, side)
-                        || Selection.isIgnoreFile(options, it.path()));
+            .allMatch(it ->
+                it.on(side).isDirectory()
+                    || isIgnored(it, side)
+                    || Selection.isIgnoreFile(options, it.path()));
   }
 
   private void classify(String path, Side side, Rules rules) throws IOException {
@@ -194,12 +193,11 @@ final class IgnoredRemnants {
         .filter(it -> kept.contains(it.path()) && it.on(step.target().other()).isAbsent())
         .reduce((inner, outer) -> outer)
         .filter(it -> announced.add(it.path()))
-        .ifPresent(
-            it ->
-                tracker.notice(
-                    it.path()
-                        + ": was deleted, but remains "
-                        + (step.target() == Side.LOCAL ? "on this device" : "in the cluster")
-                        + " with the ignored files in it"));
+        .ifPresent(it ->
+            tracker.notice(
+                it.path()
+                    + ": was deleted, but remains "
+                    + (step.target() == Side.LOCAL ? "on this device" : "in the cluster")
+                    + " with the ignored files in it"));
   }
 }

@@ -39,33 +39,31 @@ final class Journal {
 
   void begin(List<Prepared> changes) throws IOException {
     pair.flush(); // A power failure must not take a source back behind its copy.
-    state.update(
-        () -> {
-          for (Prepared change : changes) {
-            Step step = change.step();
-            Entry source =
-                step.kind() == Step.Kind.DELETE
-                    ? Entry.ABSENT
-                    : step.source().withDigest(change.digest());
-            state.putIntent(new Intent(step.path(), step.target(), step.expected(), source));
-          }
-        });
+    state.update(() -> {
+      for (Prepared change : changes) {
+        Step step = change.step();
+        Entry source =
+            step.kind() == Step.Kind.DELETE
+                ? Entry.ABSENT
+                : step.source().withDigest(change.digest());
+        state.putIntent(new Intent(step.path(), step.target(), step.expected(), source));
+      }
+    });
   }
 
   void finish(List<Prepared> changes, List<Outcome> outcomes) throws IOException {
     pair.flush();
     pair.advancePositions();
-    state.update(
-        () -> {
-          for (int i = 0; i < changes.size(); i++) {
-            if (outcomes.get(i) instanceof Outcome.Applied applied) {
-              advance(changes.get(i), applied);
-            } else if (outcomes.get(i) instanceof Outcome.Failed failed
-                && failed.cause() instanceof StaleEntryException) {
-              abandon(changes.get(i).step());
-            }
-          }
-        });
+    state.update(() -> {
+      for (int i = 0; i < changes.size(); i++) {
+        if (outcomes.get(i) instanceof Outcome.Applied applied) {
+          advance(changes.get(i), applied);
+        } else if (outcomes.get(i) instanceof Outcome.Failed failed
+            && failed.cause() instanceof StaleEntryException) {
+          abandon(changes.get(i).step());
+        }
+      }
+    });
     for (int i = 0; i < changes.size(); i++) {
       if (outcomes.get(i) instanceof Outcome.Applied) {
         tracker.changed(changes.get(i).step());
@@ -81,32 +79,30 @@ final class Journal {
 
   void beginMoves(List<Move> moves) throws IOException {
     pair.flush();
-    state.update(
-        () -> {
-          for (Move move : moves) {
-            Item from = move.from();
-            state.putIntent(
-                new Intent(
-                    from.path(),
-                    move.target(),
-                    from.on(move.target()),
-                    Entry.ABSENT,
-                    move.to().path()));
-          }
-        });
+    state.update(() -> {
+      for (Move move : moves) {
+        Item from = move.from();
+        state.putIntent(
+            new Intent(
+                from.path(),
+                move.target(),
+                from.on(move.target()),
+                Entry.ABSENT,
+                move.to().path()));
+      }
+    });
   }
 
   /// Records the renames that succeeded. [#recover] examines the others.
   void finishMoves(List<Move> done) throws IOException {
     pair.flush();
     pair.advancePositions();
-    state.update(
-        () -> {
-          for (Move move : done) {
-            state.removeIntent(move.from().path());
-            state.move(move.from().path(), move.to().path());
-          }
-        });
+    state.update(() -> {
+      for (Move move : done) {
+        state.removeIntent(move.from().path());
+        state.move(move.from().path(), move.to().path());
+      }
+    });
     done.forEach(tracker::changed);
   }
 
@@ -167,20 +163,19 @@ final class Journal {
               .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
       pair.flush();
       pair.advancePositions();
-      state.update(
-          () -> {
-            for (int i = 0; i < intents.size(); i++) {
-              Intent intent = intents.get(i);
-              if (found.get(i).type() != Entry.Type.UNKNOWN) {
-                settle(intent, found.get(i), reader);
-                continue;
-              }
-              unsettled.put(intent.path(), found.get(i));
-              if (intent.isMove()) {
-                unsettled.put(intent.movedTo(), found.get(i));
-              }
-            }
-          });
+      state.update(() -> {
+        for (int i = 0; i < intents.size(); i++) {
+          Intent intent = intents.get(i);
+          if (found.get(i).type() != Entry.Type.UNKNOWN) {
+            settle(intent, found.get(i), reader);
+            continue;
+          }
+          unsettled.put(intent.path(), found.get(i));
+          if (intent.isMove()) {
+            unsettled.put(intent.movedTo(), found.get(i));
+          }
+        }
+      });
     }
     tracker.setUnsettled(unsettled);
   }
@@ -197,11 +192,10 @@ final class Journal {
     }
     recover(reader);
     for (Intent unreadable : state.intents()) {
-      state.update(
-          () -> {
-            state.removeIntent(unreadable.path());
-            state.remove(unreadable.path());
-          });
+      state.update(() -> {
+        state.removeIntent(unreadable.path());
+        state.remove(unreadable.path());
+      });
     }
   }
 

@@ -228,22 +228,20 @@ final class MoveGuard {
   /// Stores the held paths.
   void store() throws IOException {
     Map<String, String> changes = new HashMap<>();
-    held.forEach(
-        (path, items) ->
-            changes.put(
-                path,
-                items.stream()
-                    .flatMap(item -> keys(item).stream())
-                    .collect(Collectors.joining(SEPARATOR))));
+    held.forEach((path, items) ->
+        changes.put(
+            path,
+            items.stream()
+                .flatMap(item -> keys(item).stream())
+                .collect(Collectors.joining(SEPARATOR))));
     changes.entrySet().removeAll(stored.entrySet());
     if (!changes.isEmpty()) {
       pair.state()
-          .update(
-              () -> {
-                for (Map.Entry<String, String> change : changes.entrySet()) {
-                  pair.state().setProperty(HELD, change.getKey(), change.getValue());
-                }
-              });
+          .update(() -> {
+            for (Map.Entry<String, String> change : changes.entrySet()) {
+              pair.state().setProperty(HELD, change.getKey(), change.getValue());
+            }
+          });
     }
   }
 
@@ -253,12 +251,11 @@ final class MoveGuard {
     if (!completed.isEmpty()) {
       Set<String> open = tracker.problemPaths();
       completed.removeIf(path -> TreePath.isWithinAny(path, open));
-      state.update(
-          () -> {
-            for (String path : completed) {
-              state.removeProperty(HELD, path);
-            }
-          });
+      state.update(() -> {
+        for (String path : completed) {
+          state.removeProperty(HELD, path);
+        }
+      });
     }
   }
 
@@ -271,29 +268,24 @@ final class MoveGuard {
     }
     Map<String, Move> ways = new TreeMap<>();
     Map<String, Set<String>> waitsFor = new HashMap<>();
-    held.forEach(
-        (path, items) -> {
-          for (Item item : items) {
-            obstruction(item, folded)
-                .ifPresent(
-                    move -> {
-                      ways.put(move.from().path(), move);
-                      for (String at = path; !at.isEmpty(); at = TreePath.parent(at)) {
-                        waitsFor
-                            .computeIfAbsent(at, key -> new HashSet<>())
-                            .add(move.from().path());
-                      }
-                    });
-          }
-        });
+    held.forEach((path, items) -> {
+      for (Item item : items) {
+        obstruction(item, folded)
+            .ifPresent(move -> {
+              ways.put(move.from().path(), move);
+              for (String at = path; !at.isEmpty(); at = TreePath.parent(at)) {
+                waitsFor.computeIfAbsent(at, key -> new HashSet<>()).add(move.from().path());
+              }
+            });
+      }
+    });
     List<Move> moves = new ArrayList<>();
-    ways.forEach(
-        (path, move) -> {
-          if (isCyclic(path, waitsFor)) {
-            waitsFor.remove(path);
-            moves.add(move);
-          }
-        });
+    ways.forEach((path, move) -> {
+      if (isCyclic(path, waitsFor)) {
+        waitsFor.remove(path);
+        moves.add(move);
+      }
+    });
     return moves;
   }
 

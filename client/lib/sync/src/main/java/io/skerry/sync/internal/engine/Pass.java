@@ -191,10 +191,8 @@ final class Pass {
         break;
       }
     }
-    scope.forEach(
-        path ->
-            tracker.problem(
-                new Problem(path, Problem.Kind.BUSY, "changed during synchronization", 0)));
+    scope.forEach(path ->
+        tracker.problem(new Problem(path, Problem.Kind.BUSY, "changed during synchronization", 0)));
   }
 
   /// Scans again if the first scan shows that ignore rules have changed, or that an entry has left

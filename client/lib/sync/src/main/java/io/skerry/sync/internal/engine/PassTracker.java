@@ -144,10 +144,9 @@ final class PassTracker {
         || local.attributes().differsInAccess(remote.attributes())
         || (local.isDirectory()
             && Arrays.stream(Side.values())
-                .anyMatch(
-                    side ->
-                        AttributeMerge.restricts(
-                            item.base().on(side).attributes(), item.on(side).attributes())))) {
+                .anyMatch(side ->
+                    AttributeMerge.restricts(
+                        item.base().on(side).attributes(), item.on(side).attributes())))) {
       failed.add(item.path());
     }
   }

@@ -258,12 +258,11 @@ final class Rebinder {
             .relocatable()
             .orElseThrow()
             .statSnapshot(change.failover().snapshot(), change.path());
-    return stored.orElseGet(
-        () ->
-            change.ancestors().stream()
-                .filter(Ancestor::old)
-                .map(it -> it.entries().remote())
-                .reduce(Entry.ABSENT, (first, second) -> second));
+    return stored.orElseGet(() ->
+        change.ancestors().stream()
+            .filter(Ancestor::old)
+            .map(it -> it.entries().remote())
+            .reduce(Entry.ABSENT, (first, second) -> second));
   }
 
   /// Returns whether the recovery point has the change, or another device has applied it again.
@@ -324,12 +323,11 @@ final class Rebinder {
       log.add(pair, applied);
     }
     pair.state()
-        .update(
-            () -> {
-              for (LostChange change : settled) {
-                pair.state().removeLostChange(change.path());
-              }
-            });
+        .update(() -> {
+          for (LostChange change : settled) {
+            pair.state().removeLostChange(change.path());
+          }
+        });
   }
 
   private boolean isSelected(Selection selection, LostChange change) throws IOException {

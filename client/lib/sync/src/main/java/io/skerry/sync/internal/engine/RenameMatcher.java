@@ -48,13 +48,12 @@ final class RenameMatcher {
             .add(item);
       }
     }
-    departed.forEach(
-        (key, from) -> {
-          List<Item> to = arrived.getOrDefault(key, List.of());
-          if (from.size() == 1 && to.size() == 1) {
-            bind(items, taken, from.get(0).path(), to.get(0).path());
-          }
-        });
+    departed.forEach((key, from) -> {
+      List<Item> to = arrived.getOrDefault(key, List.of());
+      if (from.size() == 1 && to.size() == 1) {
+        bind(items, taken, from.get(0).path(), to.get(0).path());
+      }
+    });
   }
 
   private static boolean hasDeparted(Item item) {

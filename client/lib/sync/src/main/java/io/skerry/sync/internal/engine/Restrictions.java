@@ -63,25 +63,23 @@ final class Restrictions {
     this.persistent = persistent;
     pair.state()
         .properties(GROUP)
-        .forEach(
-            (path, value) -> {
-              String[] fields = value.split(" ", 3);
-              marks.put(
-                  path,
-                  new Mark(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2]));
-            });
+        .forEach((path, value) -> {
+          String[] fields = value.split(" ", 3);
+          marks.put(
+              path,
+              new Mark(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2]));
+        });
     initial = Set.copyOf(marks.values());
   }
 
   /// Detaches the marks from their inodes. A mirror does not preserve those, and after a restore
   /// they can have the permissions from before the restriction.
   void relocate() throws IOException {
-    marks.forEach(
-        (path, mark) -> {
-          if (mark.id() != NO_INODE) {
-            set(path, new Mark(RELOCATED, mark.directory(), mark.permissions()));
-          }
-        });
+    marks.forEach((path, mark) -> {
+      if (mark.id() != NO_INODE) {
+        set(path, new Mark(RELOCATED, mark.directory(), mark.permissions()));
+      }
+    });
     store();
   }
 
@@ -262,16 +260,15 @@ final class Restrictions {
     }
     String now = Long.toString(System.currentTimeMillis());
     pair.state()
-        .update(
-            () -> {
-              for (Item item : items) {
-                if (item.on(Side.LOCAL).isPresent() && item.on(Side.REMOTE).isAbsent()) {
-                  pair.state().setProperty(REMOVED, item.path(), now);
-                } else if (item.on(Side.LOCAL).isAbsent() && item.base().local().isPresent()) {
-                  pair.state().removeProperty(REMOVED, item.path());
-                }
-              }
-            });
+        .update(() -> {
+          for (Item item : items) {
+            if (item.on(Side.LOCAL).isPresent() && item.on(Side.REMOTE).isAbsent()) {
+              pair.state().setProperty(REMOVED, item.path(), now);
+            } else if (item.on(Side.LOCAL).isAbsent() && item.base().local().isPresent()) {
+              pair.state().removeProperty(REMOVED, item.path());
+            }
+          }
+        });
   }
 
   /// Accepts private uploads as the restricted entries, and forgets the paths that are gone.
@@ -301,19 +298,18 @@ final class Restrictions {
       return;
     }
     pair.state()
-        .update(
-            () -> {
-              for (String path : paths) {
-                unsaved.remove(path);
-                Mark mark = marks.get(path);
-                if (mark == null) {
-                  pair.state().removeProperty(GROUP, path);
-                  pair.state().removeProperty(REMOVED, path);
-                } else {
-                  String value = mark.id() + " " + mark.directory() + " " + mark.permissions();
-                  pair.state().setProperty(GROUP, path, value);
-                }
-              }
-            });
+        .update(() -> {
+          for (String path : paths) {
+            unsaved.remove(path);
+            Mark mark = marks.get(path);
+            if (mark == null) {
+              pair.state().removeProperty(GROUP, path);
+              pair.state().removeProperty(REMOVED, path);
+            } else {
+              String value = mark.id() + " " + mark.directory() + " " + mark.permissions();
+              pair.state().setProperty(GROUP, path, value);
+            }
+          }
+        });
   }
 }

@@ -106,12 +106,9 @@ final class Scanner {
     Map<String, Item> items = found.get(0);
     found
         .get(1)
-        .forEach(
-            (path, item) ->
-                items.merge(
-                    path,
-                    item,
-                    (local, remote) -> local.with(Side.REMOTE, remote.on(Side.REMOTE))));
+        .forEach((path, item) ->
+            items.merge(
+                path, item, (local, remote) -> local.with(Side.REMOTE, remote.on(Side.REMOTE))));
     Set<String> deferred = new HashSet<>();
     scanners.forEach(scanner -> deferred.addAll(scanner.deferred));
     if (!deferred.isEmpty()) {

@@ -89,11 +89,10 @@ final class Selection {
     Selection view = new Selection(pair, deviceText, copies);
     if (!pair.options().ignoreFile().isEmpty()) {
       view.shared.add(
-          new IgnoreRules(
-              at -> {
-                String directory = location.apply(at);
-                return readTexts(directory, known.getOrDefault(directory, Set.of()), texts);
-              }));
+          new IgnoreRules(at -> {
+            String directory = location.apply(at);
+            return readTexts(directory, known.getOrDefault(directory, Set.of()), texts);
+          }));
     }
     return view;
   }

@@ -217,12 +217,11 @@ final class StepExecutor {
               : pair.on(side)
                   .apply(
                       open.stream()
-                          .map(
-                              move ->
-                                  new Operation(
-                                      move.from().path(),
-                                      move.from().on(side).withDigest(null),
-                                      new Operation.Move(move.to().path())))
+                          .map(move ->
+                              new Operation(
+                                  move.from().path(),
+                                  move.from().on(side).withDigest(null),
+                                  new Operation.Move(move.to().path())))
                           .toList());
       for (int i = 0; i < open.size(); i++) {
         if (outcomes.get(i) instanceof Outcome.Failed failure) {
@@ -251,23 +250,22 @@ final class StepExecutor {
                 });
     pair.flush();
     pair.state()
-        .update(
-            () -> {
-              for (int i = 0; i < steps.size(); i++) {
-                Step step = steps.get(i);
-                if (step.kind() == Step.Kind.FORGET
-                    && (step.item().isUnrelatedToBase(Side.LOCAL)
-                        || step.item().isUnrelatedToBase(Side.REMOTE))) {
-                  tracker.revisit(step.path());
-                }
-                Entries current = step.item().current();
-                if (step.kind() == Step.Kind.AGREE || current.equals(Entries.ABSENT)) {
-                  pair.state().put(step.path(), current, contents.get(i));
-                } else {
-                  pair.state().remove(step.path());
-                }
-              }
-            });
+        .update(() -> {
+          for (int i = 0; i < steps.size(); i++) {
+            Step step = steps.get(i);
+            if (step.kind() == Step.Kind.FORGET
+                && (step.item().isUnrelatedToBase(Side.LOCAL)
+                    || step.item().isUnrelatedToBase(Side.REMOTE))) {
+              tracker.revisit(step.path());
+            }
+            Entries current = step.item().current();
+            if (step.kind() == Step.Kind.AGREE || current.equals(Entries.ABSENT)) {
+              pair.state().put(step.path(), current, contents.get(i));
+            } else {
+              pair.state().remove(step.path());
+            }
+          }
+        });
   }
 
   /// Drops the deletions of trees that have reappeared since the scan, as in a save by rename.
@@ -321,12 +319,11 @@ final class StepExecutor {
           pair.on(target)
               .apply(
                   ready.stream()
-                      .map(
-                          each ->
-                              new Operation(
-                                  each.change().step().path(),
-                                  each.change().step().expected(),
-                                  each.action()))
+                      .map(each ->
+                          new Operation(
+                              each.change().step().path(),
+                              each.change().step().expected(),
+                              each.action()))
                       .toList()));
     }
   }

@@ -111,19 +111,18 @@ public final class SyncPair implements SyncLoop.Target {
   /// Reports what a pass would do, without changing the endpoints or the state.
   public synchronized SyncReport dryRun() throws IOException {
     return pair.parallel()
-        .cancellable(
-            () -> {
-              String roots = roots();
-              if (relocation(roots).isEmpty()) {
-                return preview(roots);
-              }
-              try (SyncState copy = state.copy()) {
-                SyncPair trial =
-                    new SyncPair(pair.local(), pair.remote(), copy, pair.options(), listener);
-                trial.follow(roots);
-                return trial.preview(roots);
-              }
-            });
+        .cancellable(() -> {
+          String roots = roots();
+          if (relocation(roots).isEmpty()) {
+            return preview(roots);
+          }
+          try (SyncState copy = state.copy()) {
+            SyncPair trial =
+                new SyncPair(pair.local(), pair.remote(), copy, pair.options(), listener);
+            trial.follow(roots);
+            return trial.preview(roots);
+          }
+        });
   }
 
   private SyncReport preview(String roots) throws IOException {
@@ -144,15 +143,14 @@ public final class SyncPair implements SyncLoop.Target {
   /// Reads and hashes all selected files on both sides. Changes nothing.
   public synchronized Verification verify() throws IOException {
     return pair.parallel()
-        .cancellable(
-            () -> {
-              try (SyncState empty = SyncState.inMemory()) {
-                String roots = roots();
-                Verification result = Verifier.verify(pair.withState(empty), listener);
-                checkRoots(roots);
-                return result;
-              }
-            });
+        .cancellable(() -> {
+          try (SyncState empty = SyncState.inMemory()) {
+            String roots = roots();
+            Verification result = Verifier.verify(pair.withState(empty), listener);
+            checkRoots(roots);
+            return result;
+          }
+        });
   }
 
   /// Counts the unsent local changes, without contacting the remote side.
@@ -173,10 +171,9 @@ public final class SyncPair implements SyncLoop.Target {
     List<Entry> changed =
         scanner.scan().values().stream()
             .map(item -> item.on(Side.LOCAL))
-            .filter(
-                entry ->
-                    (entry.isPresent() || entry.isAbsent())
-                        && pair.options().direction().modifies(Side.REMOTE))
+            .filter(entry ->
+                (entry.isPresent() || entry.isAbsent())
+                    && pair.options().direction().modifies(Side.REMOTE))
             .toList();
     return new Backlog(changed.size(), changed.stream().mapToLong(Entry::size).sum());
   }
@@ -227,21 +224,20 @@ public final class SyncPair implements SyncLoop.Target {
 
   private synchronized SyncReport run(Scan scan, Pass.Mode mode) throws IOException {
     return pair.parallel()
-        .cancellable(
-            () -> {
-              try {
-                return runPass(scan, mode);
-              } catch (Database.CorruptException e) {
-                listener.notice("the sync state is damaged");
-                state.replaceDamaged();
-                return runPass(scan, mode);
-              } catch (IOException e) {
-                if (!hasRelocated(e)) {
-                  throw e;
-                }
-                return runPass(scan, mode);
-              }
-            });
+        .cancellable(() -> {
+          try {
+            return runPass(scan, mode);
+          } catch (Database.CorruptException e) {
+            listener.notice("the sync state is damaged");
+            state.replaceDamaged();
+            return runPass(scan, mode);
+          } catch (IOException e) {
+            if (!hasRelocated(e)) {
+              throw e;
+            }
+            return runPass(scan, mode);
+          }
+        });
   }
 
   /// Returns whether a pass has failed because the remote side has moved in the meantime.
@@ -280,18 +276,17 @@ public final class SyncPair implements SyncLoop.Target {
     }
     String known = state.properties(GROUP).getOrDefault(ROOTS, "");
     String local = known.substring(0, known.lastIndexOf('\n') + 1);
-    state.update(
-        () -> {
-          if (usable) {
-            state.relocate(relocation);
-          } else {
-            ExposureGuard.clearBase(state);
-          }
-          new Restrictions(pair, true).relocate();
-          RollbackGuard.forget(state, Side.REMOTE);
-          state.setProperty(GROUP, UNFINISHED, "");
-          state.setProperty(GROUP, ROOTS, local + remoteRoot(roots));
-        });
+    state.update(() -> {
+      if (usable) {
+        state.relocate(relocation);
+      } else {
+        ExposureGuard.clearBase(state);
+      }
+      new Restrictions(pair, true).relocate();
+      RollbackGuard.forget(state, Side.REMOTE);
+      state.setProperty(GROUP, UNFINISHED, "");
+      state.setProperty(GROUP, ROOTS, local + remoteRoot(roots));
+    });
     listener.notice(
         "the primary is now site "
             + relocation.site()
@@ -342,22 +337,20 @@ public final class SyncPair implements SyncLoop.Target {
       } else if (!pair.local().list("").isEmpty() && !pair.remote().list("").isEmpty()) {
         listener.notice("there is no record of an earlier sync; " + UNION);
       }
-      state.update(
-          () -> {
-            ExposureGuard.clearBase(state);
-            new Restrictions(pair, true).relocate();
-            state.setProperty(GROUP, ROOTS, roots);
-          });
+      state.update(() -> {
+        ExposureGuard.clearBase(state);
+        new Restrictions(pair, true).relocate();
+        state.setProperty(GROUP, ROOTS, roots);
+      });
     } else if (!roots.equals(known)) {
       listener.notice(
           "the folder was copied or restored; comparing its files with the last sync,"
               + " and uploading any that it does not know");
-      state.update(
-          () -> {
-            CopiedRoot.markUnverified(state, "");
-            state.setProperty(GROUP, UNFINISHED, "");
-            state.setProperty(GROUP, ROOTS, roots);
-          });
+      state.update(() -> {
+        CopiedRoot.markUnverified(state, "");
+        state.setProperty(GROUP, UNFINISHED, "");
+        state.setProperty(GROUP, ROOTS, roots);
+      });
     }
     return state.properties(GROUP);
   }
@@ -369,15 +362,14 @@ public final class SyncPair implements SyncLoop.Target {
 
   private void finish(Map<String, String> stored, String selection, SyncReport report)
       throws IOException {
-    state.update(
-        () -> {
-          state.setProblems(report.problems());
-          store(stored, SELECTION, selection);
-          for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
-            store(stored, cursor.getKey().name(), cursor.getValue());
-          }
-          state.removeProperty(GROUP, UNFINISHED);
-        });
+    state.update(() -> {
+      state.setProblems(report.problems());
+      store(stored, SELECTION, selection);
+      for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
+        store(stored, cursor.getKey().name(), cursor.getValue());
+      }
+      state.removeProperty(GROUP, UNFINISHED);
+    });
     dirty.clear();
     whole.clear();
   }

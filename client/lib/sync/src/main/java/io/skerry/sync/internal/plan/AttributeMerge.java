@@ -28,18 +28,16 @@ public final class AttributeMerge {
     Map<String, String> old = before.metadata().xattrs();
     Map<String, String> changed = after.metadata().xattrs();
     Map<String, String> xattrs = new HashMap<>(own.metadata().xattrs());
-    old.forEach(
-        (name, value) -> {
-          if (!changed.containsKey(name)) {
-            xattrs.remove(name, value);
-          }
-        });
-    changed.forEach(
-        (name, value) -> {
-          if (!value.equals(old.get(name))) {
-            xattrs.put(name, value);
-          }
-        });
+    old.forEach((name, value) -> {
+      if (!changed.containsKey(name)) {
+        xattrs.remove(name, value);
+      }
+    });
+    changed.forEach((name, value) -> {
+      if (!value.equals(old.get(name))) {
+        xattrs.put(name, value);
+      }
+    });
     return new Attributes(
         access.mode(),
         own.withChanges(before, after).mtime(),

@@ -28,10 +28,9 @@ public final class MovePlanner {
     candidates.addAll(candidates(tree, Side.LOCAL));
     candidates.sort(Comparator.comparing(move -> move.from().path()));
     Set<String> destinations = new HashSet<>();
-    candidates.removeIf(
-        move ->
-            excluded.contains(move.to().path())
-                || !(move.isDone() || direction.modifies(move.target())));
+    candidates.removeIf(move ->
+        excluded.contains(move.to().path())
+            || !(move.isDone() || direction.modifies(move.target())));
     candidates.forEach(move -> destinations.add(move.to().path()));
 
     List<Move> moves = new ArrayList<>();
@@ -149,10 +148,9 @@ public final class MovePlanner {
         && before.detail().equals(after.detail())
         && (names.isEmpty()
             || tree.children(move.to().path()).stream()
-                .anyMatch(
-                    child ->
-                        names.contains(TreePath.name(child.path()))
-                            || names.contains("/" + child.on(source).id())));
+                .anyMatch(child ->
+                    names.contains(TreePath.name(child.path()))
+                        || names.contains("/" + child.on(source).id())));
   }
 
   private static boolean isPossible(ItemTree tree, Move move) {
@@ -171,12 +169,11 @@ public final class MovePlanner {
     }
     return isReachable(tree, move.from())
         && tree.ancestors(move.to().path()).stream()
-            .allMatch(
-                parent ->
-                    (parent.on(target).isDirectory()
-                            && !parent.holdsUnrelatedEntries()
-                            && !parent.hasContestedAccess())
-                        || (parent.on(target).isAbsent() && !parent.hasBase()));
+            .allMatch(parent ->
+                (parent.on(target).isDirectory()
+                        && !parent.holdsUnrelatedEntries()
+                        && !parent.hasContestedAccess())
+                    || (parent.on(target).isAbsent() && !parent.hasBase()));
   }
 
   /// Returns whether a move leaves a directory that the target has restricted since the last pass.
@@ -186,10 +183,9 @@ public final class MovePlanner {
     return !move.isDone()
         && tree.ancestors(move.from().path()).stream()
             .filter(parent -> !TreePath.isWithin(move.to().path(), parent.path()))
-            .anyMatch(
-                parent ->
-                    AttributeMerge.restricts(
-                        parent.base().on(target).attributes(), parent.on(target).attributes()));
+            .anyMatch(parent ->
+                AttributeMerge.restricts(
+                    parent.base().on(target).attributes(), parent.on(target).attributes()));
   }
 
   /// Returns whether an edited file would reach more users before the edit has reached it.

@@ -111,9 +111,8 @@ public record PermissionChange(Attributes before, Attributes after) {
   private static boolean isSubset(List<AclEntry> now, List<AclEntry> was) {
     return now.stream().allMatch(it -> (it.permissions() & ~permissions(was, it).orElse(0)) == 0)
         && was.stream()
-            .noneMatch(
-                it ->
-                    it.tag().isNamed() && it.permissions() == 0 && permissions(now, it).isEmpty());
+            .noneMatch(it ->
+                it.tag().isNamed() && it.permissions() == 0 && permissions(now, it).isEmpty());
   }
 
   /// Returns the new bits if some were taken away, and otherwise -1.
@@ -135,11 +134,8 @@ public record PermissionChange(Attributes before, Attributes after) {
   private boolean addsDenial() {
     List<AclEntry> was = before.metadata().acl();
     return after.metadata().acl().stream()
-        .anyMatch(
-            it ->
-                it.tag().isNamed()
-                    && (it.permissions() & READ) == 0
-                    && permissions(was, it).isEmpty());
+        .anyMatch(it ->
+            it.tag().isNamed() && (it.permissions() & READ) == 0 && permissions(was, it).isEmpty());
   }
 
   private static List<AclEntry> restrictAcl(

@@ -82,11 +82,10 @@ public final class Planner {
   private boolean hasEdits(Item item, Side side) {
     return item.changed(side)
         || tree.descendants(item.path()).stream()
-            .anyMatch(
-                below ->
-                    below.changed(side)
-                        && !below.on(side).isAbsent()
-                        && below.on(side).type() != Entry.Type.UNKNOWN);
+            .anyMatch(below ->
+                below.changed(side)
+                    && !below.on(side).isAbsent()
+                    && below.on(side).type() != Entry.Type.UNKNOWN);
   }
 
   private void propagate(Item item, Side target) {

@@ -94,13 +94,12 @@ public final class Database implements Closeable {
       execute("PRAGMA " + setting);
     }
     if (found == 0) {
-      transaction(
-          () -> {
-            for (String statement : schema) {
-              execute(statement);
-            }
-            execute("PRAGMA user_version = " + format);
-          });
+      transaction(() -> {
+        for (String statement : schema) {
+          execute(statement);
+        }
+        execute("PRAGMA user_version = " + format);
+      });
     }
   }
 

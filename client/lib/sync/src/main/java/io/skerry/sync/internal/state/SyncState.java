@@ -143,14 +143,13 @@ public final class SyncState implements Closeable {
   /// Removes everything but the properties of the given groups.
   public void clear(String... keptGroups) throws IOException {
     String kept = String.join(", ", Collections.nCopies(keptGroups.length, "?"));
-    update(
-        () -> {
-          database.execute("DELETE FROM " + BASE);
-          database.execute("DELETE FROM " + CONTENT);
-          database.execute("DELETE FROM " + HISTORY);
-          database.execute(
-              "DELETE FROM record WHERE kind NOT IN (" + kept + ")", (Object[]) keptGroups);
-        });
+    update(() -> {
+      database.execute("DELETE FROM " + BASE);
+      database.execute("DELETE FROM " + CONTENT);
+      database.execute("DELETE FROM " + HISTORY);
+      database.execute(
+          "DELETE FROM record WHERE kind NOT IN (" + kept + ")", (Object[]) keptGroups);
+    });
   }
 
   /// Returns the base at a path; [Entries#ABSENT] if there is none.
@@ -262,46 +261,44 @@ public final class SyncState implements Closeable {
 
   /// Moves a subtree of the base to a path that has none.
   public void move(String from, String to) throws IOException {
-    update(
-        () -> {
-          // A rename does not show that the content is still current.
-          Row old = row(from).orElseGet(() -> new Row(from, Entries.ABSENT, 0, 0));
-          replace(new Row(to, old.entries(), old.seenFrom(), seenBy), content(from), true);
-          for (String child : children(from).keySet()) {
-            move(child, TreePath.child(to, TreePath.name(child)));
-          }
-          delete(from);
-        });
+    update(() -> {
+      // A rename does not show that the content is still current.
+      Row old = row(from).orElseGet(() -> new Row(from, Entries.ABSENT, 0, 0));
+      replace(new Row(to, old.entries(), old.seenFrom(), seenBy), content(from), true);
+      for (String child : children(from).keySet()) {
+        move(child, TreePath.child(to, TreePath.name(child)));
+      }
+      delete(from);
+    });
   }
 
   /// Makes all remote entries [unbound][Entry#unbound], and turns the history after the recovery
   /// point into [#lostChanges].
   public void relocate(Relocation relocation) throws IOException {
-    update(
-        () -> {
-          for (LostChange earlier : lostChanges().values()) {
-            Entry remote = base(earlier.path()).remote();
-            if (remote.isPresent() && !remote.isUnbound()) {
-              removeLostChange(earlier.path());
-            }
-          }
-          Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
-          for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
-            Row row = Row.read(value);
-            if (value.number() > relocation.sequence()) {
-              boolean old = row.seenBy() <= relocation.sequence();
-              ancestors
-                  .computeIfAbsent(row.path(), path -> new ArrayList<>())
-                  .add(new LostChange.Ancestor(row.entries(), old, value.flag(), value.number()));
-            }
-          }
-          database.execute("DELETE FROM " + HISTORY);
-          unbind("", relocation, ancestors);
-          for (Map.Entry<String, List<LostChange.Ancestor>> gone : ancestors.entrySet()) {
-            List<LostChange.Ancestor> versions = gone.getValue();
-            put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, 0, versions));
-          }
-        });
+    update(() -> {
+      for (LostChange earlier : lostChanges().values()) {
+        Entry remote = base(earlier.path()).remote();
+        if (remote.isPresent() && !remote.isUnbound()) {
+          removeLostChange(earlier.path());
+        }
+      }
+      Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
+      for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
+        Row row = Row.read(value);
+        if (value.number() > relocation.sequence()) {
+          boolean old = row.seenBy() <= relocation.sequence();
+          ancestors
+              .computeIfAbsent(row.path(), path -> new ArrayList<>())
+              .add(new LostChange.Ancestor(row.entries(), old, value.flag(), value.number()));
+        }
+      }
+      database.execute("DELETE FROM " + HISTORY);
+      unbind("", relocation, ancestors);
+      for (Map.Entry<String, List<LostChange.Ancestor>> gone : ancestors.entrySet()) {
+        List<LostChange.Ancestor> versions = gone.getValue();
+        put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, 0, versions));
+      }
+    });
   }
 
   /// @param ancestors loses the paths that are in the base
@@ -395,10 +392,8 @@ public final class SyncState implements Closeable {
   /// Returns the stored intents, parents first.
   public List<Intent> intents() throws IOException {
     return records(INTENT).stream()
-        .map(
-            row ->
-                new Intent(
-                    row.text(), Side.valueOf(row.text()), row.entry(), row.entry(), row.text()))
+        .map(row ->
+            new Intent(row.text(), Side.valueOf(row.text()), row.entry(), row.entry(), row.text()))
         .sorted(Comparator.comparing(Intent::path))
         .toList();
   }
@@ -434,25 +429,24 @@ public final class SyncState implements Closeable {
 
   /// Replaces the stored problems, writing only the differences.
   public void setProblems(Collection<Problem> problems) throws IOException {
-    update(
-        () -> {
-          Map<String, Problem> old = problems();
-          for (Problem problem : problems) {
-            if (!problem.equals(old.remove(problem.path()))) {
-              putRecord(
-                  PROBLEM,
-                  problem.path(),
-                  RecordCodec.writer()
-                      .put(problem.path())
-                      .put(problem.kind().name())
-                      .put(problem.message())
-                      .put(problem.bytes()));
-            }
-          }
-          for (String path : old.keySet()) {
-            removeProperty(PROBLEM, path);
-          }
-        });
+    update(() -> {
+      Map<String, Problem> old = problems();
+      for (Problem problem : problems) {
+        if (!problem.equals(old.remove(problem.path()))) {
+          putRecord(
+              PROBLEM,
+              problem.path(),
+              RecordCodec.writer()
+                  .put(problem.path())
+                  .put(problem.kind().name())
+                  .put(problem.message())
+                  .put(problem.bytes()));
+        }
+      }
+      for (String path : old.keySet()) {
+        removeProperty(PROBLEM, path);
+      }
+    });
   }
 
   /// Returns the properties of a group by name. Group names are not encrypted.

@@ -58,13 +58,12 @@ class ConflictHandlingTest extends TwoClientFixture {
     assertTrue(converge().containsValue(secret));
     cluster
         .contents()
-        .forEach(
-            (path, content) -> {
-              if (content.equals(secret)) {
-                assertEquals(0600, cluster.entry(path).attributes().mode() & 0777, path);
-                assertTrue(laptop.wasWarned(path), laptop.notices::toString);
-              }
-            });
+        .forEach((path, content) -> {
+          if (content.equals(secret)) {
+            assertEquals(0600, cluster.entry(path).attributes().mode() & 0777, path);
+            assertTrue(laptop.wasWarned(path), laptop.notices::toString);
+          }
+        });
   }
 
   @Test

@@ -326,11 +326,10 @@ class FailoverTest extends TwoClientFixture {
       Map<String, Long> current = new HashMap<>();
       state
           .nodes()
-          .forEach(
-              (path, node) ->
-                  current.put(
-                      path + node.entry().detail() + ":" + node.entry().attributes().mtime(),
-                      node.entry().isDirectory() ? node.entry().id() : 0));
+          .forEach((path, node) ->
+              current.put(
+                  path + node.entry().detail() + ":" + node.entry().attributes().mtime(),
+                  node.entry().isDirectory() ? node.entry().id() : 0));
       for (Map.Entry<String, Long> entry : current.entrySet()) {
         if (!seen.add(entry.getKey()) && !entry.getValue().equals(previous.get(entry.getKey()))) {
           return true;

@@ -121,15 +121,14 @@ final class MemoryTree {
   /// Returns, by path, the content of a file, `/` for a directory and `-> target` for a link.
   SortedMap<String, String> contents() {
     SortedMap<String, String> contents = new TreeMap<>();
-    nodes.forEach(
-        (path, node) ->
-            contents.put(
-                path,
-                switch (node.entry().type()) {
-                  case DIRECTORY -> "/";
-                  case LINK -> "-> " + node.entry().detail();
-                  default -> node.content();
-                }));
+    nodes.forEach((path, node) ->
+        contents.put(
+            path,
+            switch (node.entry().type()) {
+              case DIRECTORY -> "/";
+              case LINK -> "-> " + node.entry().detail();
+              default -> node.content();
+            }));
     return contents;
   }
 

@@ -40,12 +40,10 @@ final class PassInvariants {
   private record View(Map<String, Node> nodes, Map<String, List<String>> lines) {
     static View of(MemoryTree tree) {
       View view = new View(tree.subtree(""), new HashMap<>());
-      view.nodes.forEach(
-          (path, node) ->
-              SimulatedUser.lines(node)
-                  .forEach(
-                      line ->
-                          view.lines.computeIfAbsent(line, key -> new ArrayList<>()).add(path)));
+      view.nodes.forEach((path, node) ->
+          SimulatedUser.lines(node)
+              .forEach(
+                  line -> view.lines.computeIfAbsent(line, key -> new ArrayList<>()).add(path)));
       return view;
     }
 
@@ -73,14 +71,13 @@ final class PassInvariants {
     @Override
     public String toString() {
       return nodes.keySet().stream()
-          .map(
-              path ->
-                  "%s@%d:%o%s"
-                      .formatted(
-                          path,
-                          node(path).entry().id(),
-                          node(path).entry().attributes().mode(),
-                          SimulatedUser.lines(node(path)).toList()))
+          .map(path ->
+              "%s@%d:%o%s"
+                  .formatted(
+                      path,
+                      node(path).entry().id(),
+                      node(path).entry().attributes().mode(),
+                      SimulatedUser.lines(node(path)).toList()))
           .toList()
           .toString();
     }
@@ -129,20 +126,18 @@ final class PassInvariants {
       View source = requireNonNull(before.get(side.other()));
       requireNonNull(before.get(side))
           .lines
-          .forEach(
-              (line, paths) -> {
-                List<String> left = requireNonNull(after.get(side.other())).paths(line);
-                if (!left.isEmpty()
-                    && !duplicates.contains(line)
-                    && requireNonNull(after.get(side)).paths(line).isEmpty()) {
-                  assertFalse(
-                      synchronizes.test(left.get(0))
-                          && isMove(source, side.other(), paths.get(0), left.get(0))
-                          && !isEditInPlace(source, side.other(), paths.get(0), left.get(0)),
-                      () ->
-                          "half-applied change: " + line + " is left on one side only, in " + left);
-                }
-              });
+          .forEach((line, paths) -> {
+            List<String> left = requireNonNull(after.get(side.other())).paths(line);
+            if (!left.isEmpty()
+                && !duplicates.contains(line)
+                && requireNonNull(after.get(side)).paths(line).isEmpty()) {
+              assertFalse(
+                  synchronizes.test(left.get(0))
+                      && isMove(source, side.other(), paths.get(0), left.get(0))
+                      && !isEditInPlace(source, side.other(), paths.get(0), left.get(0)),
+                  () -> "half-applied change: " + line + " is left on one side only, in " + left);
+            }
+          });
     }
   }
 
@@ -187,18 +182,17 @@ final class PassInvariants {
   }
 
   private void checkNoModeWidened(View after, Predicate<String> opened) {
-    after.lines.forEach(
-        (line, paths) -> {
-          int allowed = localBefore.readersOfLine(line) | remoteBefore.readersOfLine(line);
-          for (String path : paths) {
-            assertTrue(
-                (after.readers(path) & ~allowed) == 0
-                    || after.hasAcl(path)
-                    || client.wasWarned(path)
-                    || opened.test(TreePath.parent(path)),
-                () -> "permissions widened: " + line + " in " + path);
-          }
-        });
+    after.lines.forEach((line, paths) -> {
+      int allowed = localBefore.readersOfLine(line) | remoteBefore.readersOfLine(line);
+      for (String path : paths) {
+        assertTrue(
+            (after.readers(path) & ~allowed) == 0
+                || after.hasAcl(path)
+                || client.wasWarned(path)
+                || opened.test(TreePath.parent(path)),
+            () -> "permissions widened: " + line + " in " + path);
+      }
+    });
   }
 
   private static boolean wasOpened(View before, View after, String directory) {
@@ -237,30 +231,28 @@ final class PassInvariants {
 
   void checkNoAclLost(Set<String> duplicates) {
     View after = View.of(cluster);
-    after.lines.forEach(
-        (line, paths) -> {
-          List<String> earlier = remoteBefore.paths(line);
-          for (String path : paths) {
-            boolean derived =
-                earlier.isEmpty()
-                    ? ConflictName.original(path)
-                        .filter(it -> remoteBefore.hasAcl(it) && after.hasAcl(it))
-                        .filter(
-                            key ->
-                                remoteBefore.node(path).entry().isAbsent()
-                                    && base(path, Side.REMOTE).isAbsent())
-                        .isPresent()
-                    : !duplicates.contains(line)
-                        && earlier.stream()
-                            .allMatch(it -> hasKnownAcl(it) && !hasOtherOrigin(line, it));
-            assertTrue(
-                !derived
-                    || after.hasAcl(path)
-                    || (after.readers(path) & 4) == 0
-                    || client.wasWarned(path),
-                () -> "permissions widened: " + line + " in " + path + " has lost its ACL");
-          }
-        });
+    after.lines.forEach((line, paths) -> {
+      List<String> earlier = remoteBefore.paths(line);
+      for (String path : paths) {
+        boolean derived =
+            earlier.isEmpty()
+                ? ConflictName.original(path)
+                    .filter(it -> remoteBefore.hasAcl(it) && after.hasAcl(it))
+                    .filter(key ->
+                        remoteBefore.node(path).entry().isAbsent()
+                            && base(path, Side.REMOTE).isAbsent())
+                    .isPresent()
+                : !duplicates.contains(line)
+                    && earlier.stream()
+                        .allMatch(it -> hasKnownAcl(it) && !hasOtherOrigin(line, it));
+        assertTrue(
+            !derived
+                || after.hasAcl(path)
+                || (after.readers(path) & 4) == 0
+                || client.wasWarned(path),
+            () -> "permissions widened: " + line + " in " + path + " has lost its ACL");
+      }
+    });
   }
 
   @Override

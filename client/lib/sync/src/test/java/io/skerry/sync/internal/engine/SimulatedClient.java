@@ -42,10 +42,9 @@ final class SimulatedClient implements SyncListener, AutoCloseable {
   /// Returns whether a notice has named a path or one of its ancestors.
   boolean wasWarned(String path) {
     return notices.stream()
-        .anyMatch(
-            notice ->
-                notice.contains(": ")
-                    && TreePath.isWithin(path, notice.substring(0, notice.indexOf(": "))));
+        .anyMatch(notice ->
+            notice.contains(": ")
+                && TreePath.isWithin(path, notice.substring(0, notice.indexOf(": "))));
   }
 
   /// Discards everything that the engine holds in memory.

@@ -169,14 +169,13 @@ final class Simulation implements AutoCloseable {
   private static Set<String> ownedLines(MemoryTree tree) {
     Set<String> lines = new HashSet<>();
     tree.subtree("")
-        .forEach(
-            (path, node) -> {
-              Attributes attributes = node.entry().attributes();
-              if (node.entry().isFile() && attributes.hasOwner()) {
-                SimulatedUser.lines(tree, path)
-                    .forEach(line -> lines.add(line + " " + attributes.metadata().owner()));
-              }
-            });
+        .forEach((path, node) -> {
+          Attributes attributes = node.entry().attributes();
+          if (node.entry().isFile() && attributes.hasOwner()) {
+            SimulatedUser.lines(tree, path)
+                .forEach(line -> lines.add(line + " " + attributes.metadata().owner()));
+          }
+        });
     return lines;
   }
 
@@ -437,14 +436,13 @@ final class Simulation implements AutoCloseable {
   /// modes rather than widen access.
   private Map<String, String> describe(MemoryTree tree) {
     Map<String, String> contents = tree.contents();
-    contents.replaceAll(
-        (path, content) ->
-            (sites ? tree.entry(path).attributes().metadata().owner() : "")
-                + (concurrent && !sites
-                    ? ""
-                    : Integer.toOctalString(tree.entry(path).attributes().mode()))
-                + " "
-                + (content.length() < 99 ? content.replace("\n", "") : content.hashCode()));
+    contents.replaceAll((path, content) ->
+        (sites ? tree.entry(path).attributes().metadata().owner() : "")
+            + (concurrent && !sites
+                ? ""
+                : Integer.toOctalString(tree.entry(path).attributes().mode()))
+            + " "
+            + (content.length() < 99 ? content.replace("\n", "") : content.hashCode()));
     return contents;
   }
 

@@ -417,13 +417,12 @@ class FolderEndpointTest {
   @Test
   void readOnlyDirectoriesAreModifiedAndStayReadOnly() throws Exception {
     folder.shell("mkdir a b; touch a/old; chmod 555 a b");
-    folder.unprivileged(
-        () -> {
-          folder.apply("a/f", content("1"));
-          folder.apply("a/f", content("2"));
-          folder.apply("a/old", DELETE);
-          folder.apply("a", new Operation.Move("b/a"));
-        });
+    folder.unprivileged(() -> {
+      folder.apply("a/f", content("1"));
+      folder.apply("a/f", content("2"));
+      folder.apply("a/old", DELETE);
+      folder.apply("a", new Operation.Move("b/a"));
+    });
     assertEquals(
         "555\n555\nf\n2", folder.shell("stat -c %a b b/a; ls b/a; cat b/a/f; chmod -R u+w b"));
   }

@@ -31,10 +31,9 @@ class SystemCallCountTest {
       local.pairWith(remote, state).sync(Scan.RETRY);
       local.shell("cd a/b/c/d/e/f; for i in $(seq " + FILES + "); do echo $i >f$i; done");
       long calls =
-          count(
-              () ->
-                  assertEquals(
-                      FILES, local.pairWith(remote, state).sync(Scan.RETRY).uploaded().files()));
+          count(() ->
+              assertEquals(
+                  FILES, local.pairWith(remote, state).sync(Scan.RETRY).uploaded().files()));
       assertTrue(calls > FILES && calls < 75 * FILES, calls + " calls");
     }
   }
