@@ -1051,7 +1051,6 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/tools</outputDirectory>
               <artifactItems>
                 <artifactItem>
@@ -1059,8 +1058,6 @@
                   <artifactId>google-java-format</artifactId>
                   <version>${version.google-java-format}</version>
                   <classifier>all-deps</classifier>
-                  <destFileName>google-java-format.jar</destFileName>
-                  <overWrite>true</overWrite>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -1092,7 +1089,7 @@
                 <argument>--sun-misc-unsafe-memory-access=allow</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-cp</argument>
-                <argument>${project.build.directory}/tools/google-java-format.jar</argument>
+                <argument>${project.build.directory}/tools/google-java-format-${version.google-java-format}-all-deps.jar</argument>
                 <argument>${maven.multiModuleProjectDirectory}/.mvn/Format.java</argument>
                 <argument>${format.mode}</argument>
                 <argument>${format.root}</argument>
@@ -1316,7 +1313,7 @@
       <properties>
         <checkstyle.skip>false</checkstyle.skip>
         <format.skip>false</format.skip>
-        <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
+        <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
       </properties>
       <build>
         <plugins>

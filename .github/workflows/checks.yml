@@ -54,7 +54,7 @@ jobs:
           debian=() conda=()
           for requirement in $REQUIRES; do
             case $requirement in
-              root | release) ;;
+              root | release | mvn) ;;
               fuse) debian+=(fuse3) ;;
               *:conda-forge/*) conda+=("${requirement#*/}") ;;
               *) debian+=("${requirement#*:}") ;;

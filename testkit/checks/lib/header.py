@@ -70,6 +70,8 @@ def remedy_for(name, package):
         return None if built else ("mvn package -Prelease -DskipTests", "")
     if shutil.which(name):
         return None
+    if name == "mvn":
+        return "add the bin directory of the Maven home that ./mvnw -v prints to PATH", ""
     if package.startswith("conda-forge/"):
         return "add DIR/bin to PATH after micromamba create -p DIR -c conda-forge", package.partition("/")[2]
     return "apt-get install", package

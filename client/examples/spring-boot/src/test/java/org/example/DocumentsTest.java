@@ -7,10 +7,11 @@ import io.skerry.junit.SkerryExtension;
 import io.skerry.junit.SkerryServer;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.web.reactive.server.WebTestClient;
@@ -19,14 +20,20 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-@SpringBootTest(
-    webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
-    properties = "spring.test.webtestclient.timeout=60s")
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 @ExtendWith(SkerryExtension.class)
 class DocumentsTest {
   private static S3Endpoint bucket;
 
-  @Autowired WebTestClient web;
+  private final WebTestClient web;
+
+  DocumentsTest(@LocalServerPort int port) {
+    web =
+        WebTestClient.bindToServer()
+            .baseUrl("http://127.0.0.1:" + port)
+            .responseTimeout(Duration.ofMinutes(1))
+            .build();
+  }
 
   @DynamicPropertySource
   static void configure(DynamicPropertyRegistry properties) {

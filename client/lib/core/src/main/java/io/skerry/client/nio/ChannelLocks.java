@@ -50,8 +50,11 @@ final class ChannelLocks {
   private static Optional<FileLock> acquire(
       SkerryFileLock requested, ChannelContent content, boolean blocking) throws IOException {
     LockSpec spec = requested.spec();
+    if (!blocking) {
+      return content.tryLock(spec);
+    }
     try {
-      while (blocking) {
+      while (true) {
         Optional<FileLock> lock = content.lock(spec, POLL_INTERVAL);
         if (!requested.acquiredBy().isOpen()) {
           if (lock.isPresent()) {
@@ -67,7 +70,6 @@ final class ChannelLocks {
       Thread.currentThread().interrupt();
       throw new FileLockInterruptionException();
     }
-    return content.tryLock(spec);
   }
 
   private synchronized void register(String file, SkerryFileLock requested) {
