@@ -61,8 +61,8 @@ public final class VersionDiff {
     return kind;
   }
 
-  /// Writes a unified diff that `patch` accepts, or nothing if the contents are equal. Binary files
-  /// and files over [#MAX_TEXT_BYTES] that differ get a single line.
+  /// Writes a unified diff that patch(1) accepts, or nothing if the contents are equal. Binary
+  /// files and files over [#MAX_TEXT_BYTES] that differ get a single line.
   ///
   /// @param from the ID of the old version
   /// @param to the ID of the new version
