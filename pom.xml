@@ -1321,6 +1321,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <fork>true</fork>
+              <executable>${java.home}/bin/javac</executable>
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>

@@ -308,7 +308,7 @@ class BrowsingApiTest {
 
   private static Set<String> abilities(TestConsole user, String path) throws IOException {
     return user.get("/api/files/access", "path", path).ok().properties().stream()
-        .filter(it -> it.getValue().booleanValue())
+        .filter(it -> it.getValue().booleanValue(false))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
