@@ -57,13 +57,17 @@ public final class NodeTuning {
   /// By default JRaft grows its snapshot read buffer in 1 KiB steps, which copies 512 MiB per
   /// block. The step is raised to the block size. A larger step would send more bytes than
   /// requested.
+  ///
+  /// JRaft's pool of AppendEntries buffers is disabled. It keeps up to 256 buffers per thread and
+  /// never shrinks, so the leader's heap would grow each time that a follower catches up.
   public static void prepareProcess() {
     // Several JRaft and gRPC pools grow to one or two threads per processor even when idle.
     String cores = Integer.toString(Math.min(MAX_PROCESSORS, Machine.current().usableCores()));
     System.getProperties().putIfAbsent("jraft.available_processors", cores);
     System.getProperties().putIfAbsent("io.netty.availableProcessors", cores);
     System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
-    if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
+    System.setProperty("jraft.max_collector_size_per_thread", "0");
+    if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES || Utils.MAX_COLLECTOR_SIZE_PER_THREAD != 0) {
       throw new IllegalStateException("JRaft was used before NodeTuning.prepareProcess()");
     }
   }
