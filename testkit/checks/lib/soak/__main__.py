@@ -147,14 +147,15 @@ class Soak:
         print(f"the cluster, its snapshot and the mirror agree with the ledger on {files} files")
 
     def sample_resources(self):
-        """Open SST files are excluded, because they grow with the data."""
+        """Open SST and blob files are excluded, because they grow with the data."""
         for machine in self.schedule.observed:
             process = Path(f"/proc/{machine.process.pid}")
             histogram = run(JAVA_BIN / "jcmd", process.name, "GC.class_histogram")
             Path(f"heap-{machine}-{len(self.recoveries)}").write_text(histogram)
             heap = sum(map(int, re.findall(r"\d+: +\d+ +(\d+) +(?!.*Filler)\S", histogram)))
             resident = int(re.search(r"RssAnon:\s*(\d+)", (process / "status").read_text())[1])
-            descriptors = len(run("find", process / "fd", "-mindepth", "1", "!", "-lname", "*.sst", accept="").split())
+            descriptors = len(run("find", process / "fd", "-mindepth", "1", "!", "-lname", "*.sst",
+                                  "!", "-lname", "*.blob", accept="").split())
             values = heap >> 20, resident >> 10, len(os.listdir(process / "task")), descriptors
             for resource, value in zip(ALLOWED_GROWTH, values):
                 self.samples[machine, resource].append((process.name, value))
