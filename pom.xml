@@ -145,11 +145,11 @@
     <version.micrometer>1.18.1</version.micrometer>
     <version.mock-oauth2>6.0.2</version.mock-oauth2>
     <version.netty>4.2.22.Final</version.netty>
-    <version.nimbus-jose>10.11.1</version.nimbus-jose>
+    <version.nimbus-jose>10.11.2</version.nimbus-jose>
     <version.nimbus-oidc>11.39.1</version.nimbus-oidc>
     <version.nullaway>0.14.4</version.nullaway>
     <version.parquet>1.18.2</version.parquet>
-    <version.pdfjs>5.4.624</version.pdfjs>
+    <version.pdfjs>6.0.227</version.pdfjs>
     <version.picocli>4.7.7</version.picocli>
     <version.preact>10.28.0</version.preact>
     <version.progressbar>0.10.2</version.progressbar>

@@ -7,7 +7,6 @@ import { mediaUrl, NoPreview, startWorker, useLoaded } from './media.js';
 const LIBRARY = '/vendor/pdfjs';
 const MAX_CANVAS_SIDE = 4096;
 const OPTIONS = {
-  isEvalSupported: false,
   useWasm: false, // the content security policy forbids it
   disableFontFace: true, // embedded fonts do not reach the operating system
   maxImageSize: 2 ** 27,
