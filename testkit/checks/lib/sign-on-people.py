@@ -147,7 +147,7 @@ def connect_device(device, session, privileged=False):
     login = start(["login", CONSOLE], device, stdout=subprocess.PIPE)
     code = login.stdout.readline().split()[-1]
     reply = api(f"{CONSOLE}/api/device/confirm", {"code": code, "privileged": privileged}, session)
-    require(not reply and login.wait(60) == 0, f"skerry login failed: {reply}")
+    require(reply == {"mirrorWarnings": []} and login.wait(60) == 0, f"skerry login failed: {reply}")
 
 
 def configure():
