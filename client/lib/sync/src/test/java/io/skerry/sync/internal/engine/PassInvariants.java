@@ -119,7 +119,9 @@ final class PassInvariants {
   /// No half-applied change: content that both sides had does not leave only one of them.
   ///
   /// @param synchronizes whether the client can be expected to notice content at a path
-  void checkNothingHalfApplied(Set<String> duplicates, Predicate<String> synchronizes) {
+  /// @param reported the paths that had a problem before the pass
+  void checkNothingHalfApplied(
+      Set<String> duplicates, Predicate<String> synchronizes, Set<String> reported) {
     Map<Side, View> before = Map.of(Side.LOCAL, localBefore, Side.REMOTE, remoteBefore);
     Map<Side, View> after = Map.of(Side.LOCAL, View.of(client.disk), Side.REMOTE, View.of(cluster));
     for (Side side : Side.values()) {
@@ -134,7 +136,7 @@ final class PassInvariants {
               assertFalse(
                   synchronizes.test(left.get(0))
                       && isMove(source, side.other(), paths.get(0), left.get(0))
-                      && !isEditInPlace(source, side.other(), paths.get(0), left.get(0)),
+                      && !isEditInPlace(source, side.other(), paths.get(0), left.get(0), reported),
                   () -> "half-applied change: " + line + " is left on one side only, in " + left);
             }
           });
@@ -155,14 +157,17 @@ final class PassInvariants {
   }
 
   /// Returns whether the cluster shows another client's move only as edits of existing files: the
-  /// origin's inode is still elsewhere, or the destination has its old inode and different content.
-  private boolean isEditInPlace(View source, Side side, String from, String to) {
+  /// origin's inode is still elsewhere, or the destination has different content and its old inode.
+  /// A destination with an earlier problem counts too: only its lines could show the move, and a
+  /// file that stays unreadable does not hold deletions.
+  private boolean isEditInPlace(
+      View source, Side side, String from, String to, Set<String> reported) {
     long origin = base(from, side).id();
     long destination = source.node(to).entry().id();
     return side == Side.REMOTE
         && destination != origin
         && (source.nodes.values().stream().anyMatch(it -> it.entry().id() == origin)
-            || (destination == base(to, side).id()
+            || ((destination == base(to, side).id() || reported.contains(to))
                 && !source.node(to).content().equals(localBefore.node(from).content())));
   }
 

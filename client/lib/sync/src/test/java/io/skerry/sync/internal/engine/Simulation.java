@@ -313,7 +313,9 @@ final class Simulation implements AutoCloseable {
     try {
       // Like an ignored directory, one that is known to be unreadable is outside the sync.
       invariants.checkNothingHalfApplied(
-          duplicates, path -> selectsAll && !TreePath.isWithinAny(TreePath.parent(path), reported));
+          duplicates,
+          path -> selectsAll && !TreePath.isWithinAny(TreePath.parent(path), reported),
+          reported);
       // One user may widen a mode or move an entry while another writes to it.
       if (!concurrent || user.cautious) {
         invariants.checkNoModeWidened(concurrent);

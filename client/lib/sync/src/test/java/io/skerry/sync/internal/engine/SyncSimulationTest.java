@@ -33,7 +33,7 @@ class SyncSimulationTest {
     }
   }
 
-  /// Histories that once widened permissions or, in the last case, never converged.
+  /// Histories that once failed, most of them by widening permissions.
   @ParameterizedTest
   @CsvSource({
     "100469, CONCURRENT, false",
@@ -45,6 +45,7 @@ class SyncSimulationTest {
     "500433, CONCURRENT, false",
     "300206, SINGLE_WRITER, false",
     "900057, SINGLE_WRITER, true",
+    "8837379556964594672, SINGLE_WRITER, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
   })
