@@ -214,9 +214,18 @@ class Writer:
             if error.errno == errno.EROFS and not self.follows:
                 return self.follow_primary()
             print(f"a change was not acknowledged: {error}")
-            if (found := contents(self.path(""))) != files:
+            if (found := self.read_during_handover()) != files:
                 return require_equal(self.files, found, "after a failed change")
         self.ledger.append((time.time(), files))
+
+    def read_during_handover(self):
+        """A file that is open when the mount moves to the new primary must be opened again."""
+        try:
+            return contents(self.path(""))
+        except OSError as error:
+            if error.errno != errno.ESTALE or not self.follows:
+                raise
+            return contents(self.path(""))
 
     def follow_primary(self):
         require(len(self.roots) == 2, f"{self.roots[0]} is read-only")
