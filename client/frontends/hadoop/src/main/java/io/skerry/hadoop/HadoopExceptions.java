@@ -6,6 +6,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.ParentNotDirectoryException;
@@ -77,12 +79,18 @@ final class HadoopExceptions {
           // Execution engines use the exception type to distinguish cancelled tasks from failed
           // ones.
           case UNAVAILABLE, OUTCOME_UNKNOWN ->
-              Thread.currentThread().isInterrupted()
-                  ? new InterruptedIOException(message)
-                  : generic(failure);
+              wasInterrupted(failure) ? new InterruptedIOException(message) : generic(failure);
           case NOT_SUPPORTED -> throw new UnsupportedOperationException(message, failure);
           default -> generic(failure);
         });
+  }
+
+  /// The thread's flag is not enough: it may have been cleared since, and a stream repeats its
+  /// first failure in later calls.
+  private static boolean wasInterrupted(SkerryException failure) {
+    return Thread.currentThread().isInterrupted()
+        || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+            .anyMatch(InterruptedException.class::isInstance);
   }
 
   /// Passes only the error code, because `PathIOException` appends the cause's message.

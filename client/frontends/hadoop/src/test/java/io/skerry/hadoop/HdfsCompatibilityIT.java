@@ -238,6 +238,19 @@ final class HdfsCompatibilityIT {
   }
 
   @Test
+  void interruptedCommitIsReportedAsSuchAfterTheFlagIsCleared() throws IOException {
+    FSDataOutputStream out = files.create(new Path("/demo/interrupted-commit"));
+    out.write(1);
+    Thread.currentThread().interrupt();
+    try {
+      assertThrows(InterruptedIOException.class, out::hflush);
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+    assertThrows(InterruptedIOException.class, out::close);
+  }
+
+  @Test
   @SuppressWarnings("deprecation") // Spark uses this API
   void vectoredReadsCountTowardCallingThread() throws Exception {
     Path file = new Path("/demo/counted-ranges");

@@ -410,15 +410,16 @@ public final class MetadataRouter {
       GuardedCall guarded, LeaderSearch search, boolean mayHaveRun) {
     boolean interrupted = Thread.currentThread().isInterrupted();
     String message = interrupted ? INTERRUPTED : explainTimeout(search) + guarded.refusalNote();
-    boolean outcomeUnknown = guarded.call().mutation() && mayHaveRun;
-    return outcomeUnknown
-        ? new CallFailedException(
-            ErrorCode.OUTCOME_UNKNOWN,
-            message + " The change may still be applied.",
-            true,
-            new TimeoutException(message))
-        : new CallFailedException(
-            ErrorCode.UNAVAILABLE, message, mayHaveRun, new TimeoutException(message));
+    TimeoutException cause = new TimeoutException(message);
+    if (interrupted) {
+      cause.initCause(new InterruptedException());
+    }
+    if (!guarded.call().mutation() || !mayHaveRun) {
+      return new CallFailedException(ErrorCode.UNAVAILABLE, message, mayHaveRun, cause);
+    }
+    String sentence = message.endsWith(".") ? message : message + '.';
+    return new CallFailedException(
+        ErrorCode.OUTCOME_UNKNOWN, sentence + " The change may still be applied.", true, cause);
   }
 
   private String explainTimeout(LeaderSearch search) {
