@@ -201,12 +201,7 @@ final class Rebinder {
   /// Returns the base for a path that has changed since the recovery point.
   private Entries base(LostChange change, Entries base, Entry found) throws IOException {
     Entries held = change.held();
-    List<Entries> equal = change.versions().stream().filter(it -> isVersion(found, it)).toList();
-    Optional<Entries> known =
-        equal.stream()
-            .filter(it -> hasMode(it.remote(), found))
-            .findFirst()
-            .or(() -> equal.stream().findFirst());
+    Optional<Entries> known = knownVersion(change, found);
     if (!base.remote().isUnbound() && (base.remote().isPresent() || held.remote().isPresent())) {
       // The base has been corrected, but another device may have applied an older change since.
       return found.sameVersion(base.remote())
@@ -245,6 +240,25 @@ final class Rebinder {
             && found.resembles(recovered)
         ? unseenAncestor(held, found)
         : Entries.ABSENT;
+  }
+
+  /// Returns the version of a change that the new primary has. An ancestor's content with another
+  /// time counts only if a device has applied it again. Otherwise a user may have returned to that
+  /// content, which is an edit that the held version must not replace.
+  private Optional<Entries> knownVersion(LostChange change, Entry found) throws IOException {
+    List<Entries> equal = new ArrayList<>();
+    for (Entries version : change.versions()) {
+      if (isVersion(found, version)
+          && (version.equals(change.held())
+              || found.resembles(version.remote())
+              || log.wasApplied(change, version.remote()))) {
+        equal.add(version);
+      }
+    }
+    return equal.stream()
+        .filter(it -> hasMode(it.remote(), found))
+        .findFirst()
+        .or(() -> equal.stream().findFirst());
   }
 
   private static boolean hasMode(Entry entry, Entry other) {

@@ -65,6 +65,15 @@ public final class ReplayLog {
         change.seenBy());
   }
 
+  /// Returns whether an ancestor of a change was the version that another device held.
+  boolean wasApplied(LostChange change, Entry ancestor) throws IOException {
+    return contains(
+        change.path(),
+        directory -> key(directory, change.path(), ancestor, false),
+        id -> id == change.failover().id(),
+        Long.MAX_VALUE);
+  }
+
   private boolean contains(
       String path, ToLongFunction<String> key, LongPredicate failovers, long seenBy)
       throws IOException {

@@ -77,6 +77,28 @@ class FailoverTest extends TwoClientFixture {
     assertEquals(0, report.downloaded().changes());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "second"})
+  void returnToEarlierContentSurvivesADeviceThatMissedTwoFailovers(String earlier)
+      throws IOException {
+    cluster.write("f", "first");
+    converge();
+    RecoveryPoint point = cluster.recoveryPoint();
+    cluster.write("f", "second");
+    converge();
+    cluster.write("f", "third");
+    converge();
+    cluster.failOver(point);
+    point = cluster.recoveryPoint();
+    laptop.sync();
+    cluster.failOver(point);
+    laptop.sync();
+    laptop.disk.write("f", earlier);
+    laptop.sync();
+
+    assertTrue(converge().containsValue(earlier));
+  }
+
   @Test
   void unseenChangesAreDownloaded() throws IOException {
     cluster.write("f", "before the recovery point");

@@ -46,6 +46,7 @@ class SyncSimulationTest {
     "300206, SINGLE_WRITER, false",
     "900057, SINGLE_WRITER, true",
     "8837379556964594672, SINGLE_WRITER, false",
+    "-1970331874424286571, FAILOVER, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
   })
