@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Name;
@@ -205,6 +206,12 @@ final class ModelTrash {
     boolean remover = caller.superuser() || caller.uid() == entry.uid;
     return canAccess(caller, entry)
         && (node.children.isEmpty() || (remover && ModelRules.isAllowed(caller, node, 3)));
+  }
+
+  /// Forgets the entries that were purged to free quota. The model cannot predict how many.
+  void onEviction(List<TrashedInode> remaining) {
+    List<Long> kept = remaining.stream().map(TrashedInode::number).toList();
+    entryIds().stream().filter(entryId -> !kept.contains(entryId)).forEach(this::remove);
   }
 
   /// Expires entries oldest first, stopping at the first one that is not due.

@@ -306,8 +306,13 @@ final class Simulation {
     Client client = client(submission.caller());
     history.recordVersions();
     client.pending.remove(submission);
-    if (ModelTree.errorOf(actual).equals(Optional.of(ErrorCode.RETRY)) && keys.hasRotated()) {
-      // The key was wrapped before a rotation. A real server would retry with a new one.
+    if (ModelTree.errorOf(actual).equals(Optional.of(ErrorCode.RETRY))
+        && (keys.hasRotated() || model.sessions.quotaExhausted)) {
+      // The key was wrapped before a rotation, or a large trash is being purged in steps to free
+      // quota. A real server would retry.
+      if (model.sessions.quotaExhausted) {
+        model.trash.onEviction(fixture.store().all(TrashedInode.class));
+      }
       return;
     }
     client.responses.add(new Response(submission, actual));
