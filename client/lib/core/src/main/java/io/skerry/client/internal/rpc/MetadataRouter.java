@@ -417,7 +417,7 @@ public final class MetadataRouter {
     if (!guarded.call().mutation() || !mayHaveRun) {
       return new CallFailedException(ErrorCode.UNAVAILABLE, message, mayHaveRun, cause);
     }
-    String sentence = message.endsWith(".") ? message : message + '.';
+    String sentence = interrupted ? message + '.' : message;
     return new CallFailedException(
         ErrorCode.OUTCOME_UNKNOWN, sentence + " The change may still be applied.", true, cause);
   }
