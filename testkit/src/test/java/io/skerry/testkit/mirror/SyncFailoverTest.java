@@ -204,6 +204,8 @@ class SyncFailoverTest {
     job.write("kept", "old");
     away.write("kept", "old");
     away.write("deleted", "old");
+    away.write("tree/archived", "the only copy");
+    away.write("tree/trashed", "old");
     job.sync();
     away.sync();
     job.cli().succeed("sync", "add", "folder", job.path());
@@ -221,6 +223,8 @@ class SyncFailoverTest {
       eventually(() -> sites.a().admin().files().exists("/work/job/created"));
       Files.delete(away.file("deleted"));
       away.write("created", "lost");
+      away.cli().succeed("mv", "/work/away/tree/archived", "/work/archived");
+      away.cli().succeed("rm", "-r", "/work/away/tree");
       away.sync();
       late.write("created", "in a lost directory");
       late.sync();
@@ -237,7 +241,10 @@ class SyncFailoverTest {
       job.write("later", "new");
       eventually(() -> rebuilt.admin().files().exists("/work/job/later"));
       assertEquals(0, transferred(late.sync()));
-      assertEquals("lost".length(), transferred(away.sync()));
+      assertEquals("lost".length() + "the only copy".length(), transferred(away.sync()));
+      assertEquals(
+          Map.of("kept", "old", "created", "lost", "tree/archived", "the only copy"),
+          away.contents());
       assertEquals("lost", read(rebuilt, "/work/away/created"));
       assertFalse(rebuilt.admin().files().exists("/work/away/deleted"));
       assertEquals(Map.of("kept", "old", "created", "lost", "later", "new"), job.contents());

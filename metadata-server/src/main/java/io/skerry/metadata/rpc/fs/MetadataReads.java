@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.skerry.metadata.query.FindLinked;
 import io.skerry.metadata.query.FindNames;
 import io.skerry.metadata.query.FindQuota;
 import io.skerry.metadata.query.ListDirectory;
@@ -16,6 +17,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileType;
+import io.skerry.proto.rpc.FindLinkedReply;
+import io.skerry.proto.rpc.FindLinkedRequest;
 import io.skerry.proto.rpc.FindNamesReply;
 import io.skerry.proto.rpc.FindNamesRequest;
 import io.skerry.proto.rpc.FindQuotaReply;
@@ -177,6 +180,15 @@ final class MetadataReads {
     return reply
         .setUnreadableDirectories(page.inaccessible())
         .addAllCursor(page.cursor().stream().map(Name::value).toList())
+        .build();
+  }
+
+  FindLinkedReply linked(FindLinkedRequest request) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    FindLinked query =
+        new FindLinked(resolved.caller(), resolved.target(), request.getInodesList());
+    return FindLinkedReply.newBuilder()
+        .addAllInodes(calls.read(resolved.location().replica(), query::execute))
         .build();
   }
 

@@ -96,6 +96,7 @@ public final class NamespaceHandlers implements BindableService {
         .unary(NamespaceServiceGrpc.getLocateDataMethod(), locations::locate)
         .unary(NamespaceServiceGrpc.getRecallDataMethod(), locations::recall)
         .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)
+        .unary(NamespaceServiceGrpc.getFindLinkedMethod(), lookups::linked)
         .async(NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), this::setDirectoryQuota)
         .unary(NamespaceServiceGrpc.getOpenFileMethod(), readCalls::openFile)
         .unary(

@@ -67,6 +67,7 @@ import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.LinkedInodes;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.rpc.CloneFileRequest;
@@ -813,6 +814,9 @@ final class RemoteFileSystem implements FileSystem {
     if (type == NamespaceSite.Source.class) {
       NamespaceSite.Source source = path -> new NamespaceSite(cluster, List.of(), this, () -> true);
       return type.cast(source);
+    }
+    if (type == LinkedInodes.class) {
+      return type.cast(new RemoteLinkedInodes(calls));
     }
     if (type == Gateway.class) {
       return type.cast(new RemoteGateway(calls, gateway.get()));

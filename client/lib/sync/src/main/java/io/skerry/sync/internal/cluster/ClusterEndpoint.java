@@ -94,7 +94,7 @@ public final class ClusterEndpoint implements Endpoint {
     this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
-    this.handovers = new ClusterHandovers(client, root, relative -> tree().resolve(relative));
+    this.handovers = new ClusterHandovers(client, root, this::tree);
   }
 
   /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and

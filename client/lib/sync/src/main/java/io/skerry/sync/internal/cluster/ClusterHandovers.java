@@ -4,6 +4,7 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.LinkedInodes;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -17,6 +18,7 @@ import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Follows a directory tree through the handovers of its namespace (ADR 0053). Thread-safe.
 final class ClusterHandovers implements Relocatable {
@@ -26,21 +28,21 @@ final class ClusterHandovers implements Relocatable {
   private final FileSystem files;
   private final String root;
   private final String namespace;
-  private final Resolver resolver;
+  private final Binding binding;
   private volatile long sequence;
   private volatile Optional<NamespaceSite> site = Optional.empty();
 
-  /// See [ClusterTree#resolve].
-  interface Resolver {
-    String resolve(String path) throws IOException;
+  /// Supplies the tree to which the endpoint is bound.
+  interface Binding {
+    ClusterTree tree() throws IOException;
   }
 
-  ClusterHandovers(Skerry client, String root, Resolver resolver) {
+  ClusterHandovers(Skerry client, String root, Binding binding) {
     this.client = client;
     this.files = client.files();
     this.root = root;
     this.namespace = (root + "/").split("/", -1)[1];
-    this.resolver = resolver;
+    this.binding = binding;
   }
 
   /// Returns the current primary, as far as the client knows. Its calls never reach another one.
@@ -193,9 +195,18 @@ final class ClusterHandovers implements Relocatable {
   }
 
   @Override
+  public Set<Long> existing(Set<Long> ids) throws IOException {
+    try {
+      return binding.tree().files().extension(LinkedInodes.class).find(root, ids);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  @Override
   public byte[] annotation(String directory) throws IOException {
     try {
-      return site().files().attributes().get(resolver.resolve(directory), ANNOTATION);
+      return site().files().attributes().get(binding.tree().resolve(directory), ANNOTATION);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NO_DATA && !ClusterErrors.isMissing(e)) {
         throw ClusterErrors.ofEntry(e);
@@ -210,7 +221,7 @@ final class ClusterHandovers implements Relocatable {
       site()
           .files()
           .attributes()
-          .set(resolver.resolve(directory), ANNOTATION, value, FileAttributes.SetMode.ANY);
+          .set(binding.tree().resolve(directory), ANNOTATION, value, FileAttributes.SetMode.ANY);
     } catch (SkerryException e) {
       throw ClusterErrors.ofEntry(e);
     }

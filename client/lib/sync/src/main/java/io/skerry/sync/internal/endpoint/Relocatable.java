@@ -2,6 +2,7 @@ package io.skerry.sync.internal.endpoint;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 
 /// The part of an [Endpoint] whose tree can move to a mirror. A mirror has the same names, content,
 /// permissions and modification times, but other IDs and stamps. Thread-safe.
@@ -34,6 +35,9 @@ public interface Relocatable {
 
   /// Returns an entry of a [Relocation#snapshot], or empty if it cannot be read.
   Optional<Entry> statSnapshot(String snapshot, String path) throws IOException;
+
+  /// Returns those of the IDs whose entries have not been deleted, wherever they are now.
+  Set<Long> existing(Set<Long> ids) throws IOException;
 
   /// Returns what [#setAnnotation] has stored; empty if nothing, or if there is no such directory.
   byte[] annotation(String directory) throws IOException;

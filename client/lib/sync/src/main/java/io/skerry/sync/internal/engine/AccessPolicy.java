@@ -98,8 +98,10 @@ final class AccessPolicy {
       return wanted.withMode(mode);
     }
     if (step.item().base().on(step.target()).type() == step.source().type()) {
-      return wanted.withMode(
-          recreatedMode(step, withinSource(step, wanted.mode())) & ~hidden(step));
+      int mode = recreatedMode(step, withinSource(step, wanted.mode())) & ~hidden(step);
+      return step.target() == Side.REMOTE && resemblesRestricted(step)
+          ? forOwner(step, wanted.withMode(mode))
+          : wanted.withMode(mode);
     }
     if (step.target() == Side.REMOTE
         && restored.containsKey(step.path())
@@ -111,10 +113,14 @@ final class AccessPolicy {
     if ((derived.isEmpty() || origin(step).isEmpty())
         && step.target() == Side.REMOTE
         && resemblesRestricted(step)) {
-      Attributes own = wanted.withMode(result.mode() & Modes.OWNER);
-      return defaults(TreePath.parent(step.path())).isEmpty() ? own : own.asPrivate();
+      return forOwner(step, wanted.withMode(result.mode()));
     }
     return result.withMode(result.mode() & ~hidden(step)).withMtime(wanted.mtime());
+  }
+
+  private Attributes forOwner(Step step, Attributes attributes) throws IOException {
+    Attributes own = attributes.withMode(attributes.mode() & Modes.OWNER);
+    return defaults(TreePath.parent(step.path())).isEmpty() ? own : own.asPrivate();
   }
 
   /// Returns whether an upload has content whose restriction the cluster no longer enforces.
@@ -154,6 +160,21 @@ final class AccessPolicy {
       if (origin != null && !local.attributes().hasOwner() && hasOwnAcl(origin)) {
         restrictions.addLost(
             path + item.path().substring(conflict.path().length()), local.isDirectory());
+      }
+    }
+  }
+
+  /// Like [#withholdMoved], for a file that has left the path of a conflict, which then loses its
+  /// base.
+  void withholdDeparted(Item conflict) throws IOException {
+    if (conflict.base().local().isFile()
+        && conflict.on(Side.LOCAL).id() != conflict.base().local().id()
+        && !conflict.base().local().attributes().hasOwner()
+        && hasOwnAcl(conflict)) {
+      for (Item item : tree.all()) {
+        if (origin(Side.LOCAL, item).filter(it -> it.path().equals(conflict.path())).isPresent()) {
+          restrictions.addLost(item.path(), false);
+        }
       }
     }
   }
@@ -405,7 +426,8 @@ final class AccessPolicy {
       for (Item old : departed.values().stream().flatMap(it -> it.all().stream()).toList()) {
         Attributes remote = old.on(Side.REMOTE).attributes();
         if (old.on(Side.REMOTE).isFile()
-            && !old.on(Side.LOCAL).isFile()
+            // Another file at its path is its next version, unless that was moved there.
+            && (!old.on(Side.LOCAL).isFile() || origin(Side.LOCAL, old).isPresent())
             && (remote.hasAcl()
                 || Modes.restricts(old.base().local().attributes().mode(), remote.mode()))) {
           for (Item item : destinations.similarTo(old)) {

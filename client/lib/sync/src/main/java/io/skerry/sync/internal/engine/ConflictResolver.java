@@ -143,6 +143,7 @@ final class ConflictResolver {
       access.withholdMoved(step.item(), side == Side.LOCAL ? copy : step.path());
     }
     if (!inPlace) {
+      access.withholdDeparted(step.item());
       state.remove(step.path());
       pair.apply(side, step.path(), loser, new Operation.Move(copy));
       tracker.revisit(step.path());

@@ -4,6 +4,7 @@ import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Entries;
@@ -15,8 +16,12 @@ import io.skerry.sync.internal.state.Intent;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the base consistent with changes that a crash or a lost response can interrupt. The order
@@ -52,12 +57,18 @@ final class Journal {
   }
 
   void finish(List<Prepared> changes, List<Outcome> outcomes) throws IOException {
+    Map<String, Long> ended = new HashMap<>();
+    changes.stream()
+        .map(Prepared::step)
+        .filter(step -> endsRemoteEntry(step.target(), step.item().base(), step.source()))
+        .forEach(step -> ended.put(step.path(), step.item().base().remote().id()));
+    Set<String> moved = movedAway(ended);
     pair.flush();
     pair.advancePositions();
     state.update(() -> {
       for (int i = 0; i < changes.size(); i++) {
         if (outcomes.get(i) instanceof Outcome.Applied applied) {
-          advance(changes.get(i), applied);
+          advance(changes.get(i), applied, moved);
         } else if (outcomes.get(i) instanceof Outcome.Failed failed
             && failed.cause() instanceof StaleEntryException) {
           abandon(changes.get(i).step());
@@ -106,9 +117,13 @@ final class Journal {
     done.forEach(tracker::changed);
   }
 
-  private void advance(Prepared change, Outcome.Applied applied) throws IOException {
+  private void advance(Prepared change, Outcome.Applied applied, Set<String> moved)
+      throws IOException {
     Step step = change.step();
     state.removeIntent(step.path());
+    if (moved.contains(step.path())) {
+      state.recordMovedAway(step.path());
+    }
     if (step.kind() == Step.Kind.DELETE) {
       state.delete(step.path());
       if (!step.source().isAbsent()) {
@@ -127,6 +142,31 @@ final class Journal {
         step.kind() == Step.Kind.COPY
             ? change.content().with(step.target(), applied.layout())
             : change.content());
+  }
+
+  /// Returns the paths whose remote entry has disappeared or been replaced only because it was
+  /// moved, perhaps to where this pair does not see it. Without an answer, any may have been.
+  ///
+  /// @param ended the IDs of the entries that have left the paths
+  private Set<String> movedAway(Map<String, Long> ended) {
+    Optional<Relocatable> remote = pair.remote().relocatable();
+    if (ended.isEmpty() || remote.isEmpty()) {
+      return Set.of();
+    }
+    try {
+      Set<Long> existing = remote.get().existing(new HashSet<>(ended.values()));
+      Set<String> moved = new HashSet<>(ended.keySet());
+      moved.removeIf(path -> !existing.contains(ended.get(path)));
+      return moved;
+    } catch (IOException e) {
+      return ended.keySet(); // The next call reports a lasting failure.
+    }
+  }
+
+  /// Returns whether a change of the local side follows the end of the remote entry in the base.
+  private static boolean endsRemoteEntry(Side target, Entries base, Entry source) {
+    Entry old = base.remote();
+    return target == Side.LOCAL && old.isPresent() && !old.isUnbound() && old.id() != source.id();
   }
 
   /// Keeps the target's own attribute changes out of the base, so that they travel next.
@@ -155,17 +195,33 @@ final class Journal {
   /// the path loses its base, so that neither side is overwritten or deleted. If it is unreadable,
   /// the intent remains and its paths are left alone.
   void recover(ContentHasher reader) throws IOException {
+    recover(reader, this::movedAway);
+  }
+
+  private void recover(ContentHasher reader, Function<Map<String, Long>, Set<String>> movedAway)
+      throws IOException {
     List<Intent> intents = state.intents();
     Map<String, Entry> unsettled = new HashMap<>();
     if (!intents.isEmpty()) {
       List<Entry> found =
           pair.parallel()
               .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
+      Map<String, Long> ended = new HashMap<>();
+      for (Intent intent : intents) {
+        Entries base = state.base(intent.path());
+        if (!intent.isMove() && endsRemoteEntry(intent.target(), base, intent.source())) {
+          ended.put(intent.path(), base.remote().id());
+        }
+      }
+      Set<String> moved = movedAway.apply(ended);
       pair.flush();
       pair.advancePositions();
       state.update(() -> {
         for (int i = 0; i < intents.size(); i++) {
           Intent intent = intents.get(i);
+          if (moved.contains(intent.path())) {
+            state.recordMovedAway(intent.path());
+          }
           if (found.get(i).type() != Entry.Type.UNKNOWN) {
             settle(intent, found.get(i), reader);
             continue;
@@ -190,7 +246,7 @@ final class Journal {
         state.putIntent(new Intent(it.path(), it.target(), it.expected().unbound(), it.source()));
       }
     }
-    recover(reader);
+    recover(reader, Map::keySet); // The new place knows nothing about the former IDs.
     for (Intent unreadable : state.intents()) {
       state.update(() -> {
         state.removeIntent(unreadable.path());

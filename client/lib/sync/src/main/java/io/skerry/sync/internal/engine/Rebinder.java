@@ -213,7 +213,10 @@ final class Rebinder {
     }
     Entry recovered = atRecoveryPoint(change);
     if (hasArrived(change, recovered, known)) {
-      arrived.add(change.path());
+      // Others must learn that an undone deletion is settled, or they repeat it on a new entry.
+      if (held.remote().isPresent() || change.ancestors().stream().allMatch(Ancestor::old)) {
+        arrived.add(change.path());
+      }
       return bind(held, found);
     }
     if (known.isEmpty() && recovered.resembles(held.remote()) && !hasReturned(change)) {

@@ -60,6 +60,7 @@ final class LinuxDescriptor implements Descriptor {
 
   private final String path;
   private volatile int number;
+  private volatile boolean locked;
 
   /// Takes the result of a call that returns a descriptor. `path` appears in error messages.
   LinuxDescriptor(int result, String path) throws DiskException {
@@ -465,7 +466,8 @@ final class LinuxDescriptor implements Descriptor {
     if (result < 0 && Libc.errno() != Libc.EAGAIN && Libc.errno() != Libc.EACCES) {
       throw lastError(path);
     }
-    return result >= 0;
+    locked = result >= 0;
+    return locked;
   }
 
   @Override
@@ -547,6 +549,10 @@ final class LinuxDescriptor implements Descriptor {
     int open = number;
     number = -1;
     if (open >= 0) {
+      if (locked) {
+        // A child process that is just starting has a duplicate, which would keep the lock.
+        Libc.fcntl(open, F_OFD_SETLK, new long[] {F_UNLCK, 0, 0, 0});
+      }
       Libc.close(open);
     }
   }

@@ -60,7 +60,7 @@ public final class SyncState implements Closeable {
   /// deletion is undone.
   private static final int MAX_HISTORY = 50_000;
 
-  private static final long NO_SEQUENCE = -1;
+  static final long NO_SEQUENCE = -1;
   private static final long LOW_HALF = 0xffff_ffffL;
 
   private final Optional<Path> file;
@@ -233,6 +233,20 @@ public final class SyncState implements Closeable {
     put(path, Entries.ABSENT, AgreedContent.NONE);
   }
 
+  /// Records that the remote entry in the base has left its path, but may exist elsewhere. A
+  /// failover that loses this move then restores the entry, instead of deleting or replacing it.
+  public void recordMovedAway(String path) throws IOException {
+    Optional<Row> row = seenFrom == NO_SEQUENCE ? Optional.empty() : row(path);
+    if (row.isPresent()) {
+      addToHistory(row.get().write().put(seenBy).put(true).put(NO_SEQUENCE));
+    }
+  }
+
+  private void addToHistory(RecordCodec value) throws IOException {
+    database.execute("INSERT INTO history VALUES (NULL, ?)", encrypt(HISTORY, value));
+    database.execute("DELETE FROM history WHERE id <= last_insert_rowid() - " + MAX_HISTORY);
+  }
+
   private void replace(Row next, AgreedContent content, boolean succeeds) throws IOException {
     String path = next.path();
     Entries entries = next.entries();
@@ -244,9 +258,7 @@ public final class SyncState implements Closeable {
     Row old = seenFrom == NO_SEQUENCE ? null : row(path).orElse(null);
     boolean same = old != null && old.entries().remote().matches(entries.remote());
     if (old != null && !same && succeeds) {
-      RecordCodec value = old.write().put(seenBy).put(entries.local().isAbsent()).put(seenFrom);
-      database.execute("INSERT INTO history VALUES (NULL, ?)", encrypt(HISTORY, value));
-      database.execute("DELETE FROM history WHERE id <= last_insert_rowid() - " + MAX_HISTORY);
+      addToHistory(old.write().put(seenBy).put(entries.local().isAbsent()).put(seenFrom));
     }
     if (entries.local().isAbsent()) {
       database.execute(
@@ -282,46 +294,49 @@ public final class SyncState implements Closeable {
           removeLostChange(earlier.path());
         }
       }
-      Map<String, List<LostChange.Ancestor>> ancestors = new HashMap<>();
+      Ancestry history = new Ancestry();
       for (RecordCodec value : select(HISTORY, "history ORDER BY id")) {
         Row row = Row.read(value);
         if (value.number() > relocation.sequence()) {
           boolean old = row.seenBy() <= relocation.sequence();
-          ancestors
-              .computeIfAbsent(row.path(), path -> new ArrayList<>())
-              .add(new LostChange.Ancestor(row.entries(), old, value.flag(), value.number()));
+          history.add(
+              row.path(),
+              new LostChange.Ancestor(row.entries(), old, value.flag(), value.number()));
         }
       }
+      addBase("", history);
+      history.omitMovedAway();
       database.execute("DELETE FROM " + HISTORY);
-      unbind("", relocation, ancestors);
-      for (Map.Entry<String, List<LostChange.Ancestor>> gone : ancestors.entrySet()) {
+      unbind("", relocation, history);
+      for (Map.Entry<String, List<LostChange.Ancestor>> gone : history.remaining().entrySet()) {
         List<LostChange.Ancestor> versions = gone.getValue();
         put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, 0, versions));
       }
     });
   }
 
-  /// @param ancestors loses the paths that are in the base
-  private void unbind(
-      String directory, Relocation relocation, Map<String, List<LostChange.Ancestor>> ancestors)
+  private void addBase(String directory, Ancestry history) throws IOException {
+    for (Row row : rows("parent = ?", key(directory))) {
+      history.addCurrent(row.entries().remote().id());
+      if (row.entries().local().isDirectory()) {
+        addBase(row.path(), history);
+      }
+    }
+  }
+
+  /// @param history loses the paths that are in the base
+  private void unbind(String directory, Relocation relocation, Ancestry history)
       throws IOException {
     for (Row row : rows("parent = ?", key(directory))) {
       Entries entries = row.entries().with(Side.REMOTE, row.entries().remote().unbound());
       write(new Row(row.path(), entries, 0, 0));
-      List<LostChange.Ancestor> versions = ancestors.remove(row.path());
+      List<LostChange.Ancestor> versions = history.take(row.path());
       if (row.seenBy() > relocation.sequence()) {
-        boolean after = row.seenFrom() > relocation.sequence();
-        put(
-            new LostChange(
-                row.path(),
-                relocation,
-                entries,
-                after,
-                row.seenBy(),
-                versions == null ? List.of() : versions));
+        boolean after = row.seenFrom() > relocation.sequence() && !history.hasGap(row.path());
+        put(new LostChange(row.path(), relocation, entries, after, row.seenBy(), versions));
       }
       if (entries.local().isDirectory()) {
-        unbind(row.path(), relocation, ancestors);
+        unbind(row.path(), relocation, history);
       }
     }
   }

@@ -99,6 +99,46 @@ class FailoverTest extends TwoClientFixture {
     assertTrue(converge().containsValue(earlier));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "edit", "rename"})
+  void fileThatWasMovedOutOfSightSurvives(String before) throws IOException {
+    laptop.disk.write(".skerryignore", "archive/");
+    converge();
+    cluster.makeDirectories("archive");
+    RecoveryPoint point = cluster.recoveryPoint();
+    switch (before) {
+      case "edit" -> laptop.disk.write("f", "edited");
+      case "rename" -> laptop.disk.rename("f", "g");
+      default -> {}
+    }
+    laptop.sync();
+    cluster.rename(before.equals("rename") ? "g" : "f", "archive/f");
+    laptop.sync();
+    cluster.failOver(point);
+
+    laptop.sync();
+
+    assertEquals("old", cluster.read("f"));
+    assertEquals("old", laptop.disk.read("f"));
+  }
+
+  @Test
+  void newFileDoesNotReplaceOneThatWasMovedOutOfSight() throws IOException {
+    laptop.disk.write(".skerryignore", "archive/");
+    converge();
+    cluster.makeDirectories("archive");
+    RecoveryPoint point = cluster.recoveryPoint();
+    cluster.rename("f", "archive/f");
+    cluster.write("f", "unrelated");
+    laptop.sync();
+    cluster.failOver(point);
+
+    laptop.sync();
+
+    assertEquals("old", cluster.read("f"));
+    assertEquals(List.of("unrelated"), copiesOf("f"));
+  }
+
   @Test
   void unseenChangesAreDownloaded() throws IOException {
     cluster.write("f", "before the recovery point");
@@ -275,6 +315,21 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @Test
+  void lostFileThatIsRenamedBackOfflineSurvives() throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    laptop.disk.write("new", "lost");
+    converge();
+    laptop.disk.rename("new", "aside");
+    converge();
+    laptop.disk.rename("aside", "new");
+    cluster.failOver(point);
+
+    laptop.sync();
+
+    assertEquals("lost", converge().get("new"));
+  }
+
+  @Test
   void unknownRecoveryPointDeletesNothing() throws IOException {
     cluster.failOver(new RecoveryPoint(Map.of(), Map.of(), Relocation.UNKNOWN));
 
@@ -327,7 +382,9 @@ class FailoverTest extends TwoClientFixture {
         syncAndConfirm(client);
         trace.add(client.options.localName() + " follows: " + tree.contents().keySet());
       }
-      assertTrue(tree.contents().values().containsAll(expected.values()), "content was lost");
+      // An empty directory may be taken for an earlier one that was deleted.
+      List<String> content = expected.values().stream().filter(it -> !it.equals("/")).toList();
+      assertTrue(tree.contents().values().containsAll(content), "content was lost");
       for (MemoryTree copy : List.of(x.disk, y.disk)) {
         assertTrue(tree.contents().equals(copy.contents()), "the trees differ");
       }

@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// One client's access to a [MemoryTree], with fault injection. Not thread-safe.
@@ -62,6 +64,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   private final Map<List<String>, Staged> staging = new HashMap<>();
   private final Random order = new Random(1);
   private long sequence;
+  private String identity = "";
 
   MemoryEndpoint(MemoryTree tree) {
     this.tree = tree;
@@ -84,7 +87,8 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     if (!tree.mounted) {
       throw new IOException("the root is missing");
     }
-    return tree.identity();
+    identity = tree.identity();
+    return identity;
   }
 
   @Override
@@ -128,6 +132,17 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     enter("stat", "");
     return Optional.ofNullable(tree.snapshots.get(snapshot))
         .map(nodes -> nodes.getOrDefault(path, Node.ABSENT).entry());
+  }
+
+  @Override
+  public Set<Long> existing(Set<Long> ids) throws IOException {
+    if (!identity.equals(tree.identity())) {
+      throw new IOException("the tree has moved");
+    }
+    return tree.subtree("").values().stream()
+        .map(node -> node.entry().id())
+        .filter(ids::contains)
+        .collect(Collectors.toSet());
   }
 
   @Override

@@ -47,6 +47,10 @@ class SyncSimulationTest {
     "900057, SINGLE_WRITER, true",
     "8837379556964594672, SINGLE_WRITER, false",
     "-1970331874424286571, FAILOVER, false",
+    "-6077776841115946011, FAILOVER, false",
+    "202, FAILOVER, false",
+    "100019, FAILOVER, false",
+    "101401, FAILOVER, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
   })

@@ -126,6 +126,20 @@ class FolderEndpointTest {
     assertEquals(Entry.Type.UNKNOWN, folder.endpoint.stat("n/below").type());
   }
 
+  /// A child process has a duplicate of every descriptor until it has started.
+  @Test
+  void closingReleasesALockDespiteADuplicate() throws Exception {
+    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp);
+        Descriptor other = root.openOrCreate("lock")) {
+      LinuxDescriptor holder = (LinuxDescriptor) root.openOrCreate("lock");
+      assertTrue(holder.tryLock());
+      try (LinuxDescriptor duplicate = holder.duplicate()) {
+        holder.close();
+        assertTrue(other.tryLock(), duplicate.path());
+      }
+    }
+  }
+
   @Test
   void unsafeFoldersAreRefused() throws Exception {
     for (DiskBackend other : List.of(backend(), DiskBackend.LINUX)) {
