@@ -267,7 +267,10 @@ public final class SyncPair implements SyncLoop.Target {
     if (relocation == null) {
       return;
     }
-    boolean usable = relocation.sequence() != Relocation.UNKNOWN;
+    // While changes are unsettled, the base mixes the states of two primaries.
+    boolean usable =
+        relocation.sequence() == Relocation.COMPLETE
+            || (relocation.sequence() != Relocation.UNKNOWN && state.lostChanges().isEmpty());
     if (usable) {
       state.seenFrom(0);
       PassTracker tracker = new PassTracker(pair, listener);

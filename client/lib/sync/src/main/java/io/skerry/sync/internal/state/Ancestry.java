@@ -28,6 +28,12 @@ final class Ancestry {
 
   /// Adds the next row of the history.
   void add(String path, Ancestor version) {
+    if (version.entries().remote().isUnbound()) {
+      // It ended before the device reached that primary, so there was no ID to ask about.
+      gaps.add(path);
+      versions.remove(path);
+      return;
+    }
     long id = version.entries().remote().id();
     paths.computeIfAbsent(id, key -> new HashSet<>()).add(path);
     if (version.endSeenFrom() == SyncState.NO_SEQUENCE) {
@@ -62,8 +68,10 @@ final class Ancestry {
     return found == null ? List.of() : found;
   }
 
-  /// Returns the versions that have not been [taken][#take], by path.
-  Map<String, List<Ancestor>> remaining() {
+  /// Returns the versions of the deleted paths, after those of the base have been [taken][#take]. A
+  /// path can also leave the base because it is excluded or in doubt.
+  Map<String, List<Ancestor>> deleted() {
+    versions.values().removeIf(it -> !it.get(it.size() - 1).deleted());
     return versions;
   }
 

@@ -308,7 +308,7 @@ public final class SyncState implements Closeable {
       history.omitMovedAway();
       database.execute("DELETE FROM " + HISTORY);
       unbind("", relocation, history);
-      for (Map.Entry<String, List<LostChange.Ancestor>> gone : history.remaining().entrySet()) {
+      for (Map.Entry<String, List<LostChange.Ancestor>> gone : history.deleted().entrySet()) {
         List<LostChange.Ancestor> versions = gone.getValue();
         put(new LostChange(gone.getKey(), relocation, Entries.ABSENT, false, 0, versions));
       }

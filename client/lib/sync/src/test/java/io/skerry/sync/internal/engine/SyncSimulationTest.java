@@ -51,6 +51,9 @@ class SyncSimulationTest {
     "202, FAILOVER, false",
     "100019, FAILOVER, false",
     "101401, FAILOVER, false",
+    "102183, FAILOVER, false",
+    "102907, FAILOVER, false",
+    "102971, FAILOVER, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
   })
