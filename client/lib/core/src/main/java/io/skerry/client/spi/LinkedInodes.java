@@ -1,12 +1,11 @@
 package io.skerry.client.spi;
 
-import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import java.util.Collection;
 import java.util.Set;
 
-/// An [extension][FileSystem#extension] that tells entries that were moved from those that were
-/// deleted, even if the caller may not see where they are. Thread-safe.
+/// An extension of `FileSystem` that tells entries that were moved from those that were deleted,
+/// even if the caller may not see where they are. Thread-safe.
 public interface LinkedInodes {
   /// Returns the inode IDs that have a name outside the trash. A file with several hard links
   /// always counts. Sends one request per 1,000 IDs.
