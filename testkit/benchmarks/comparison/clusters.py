@@ -45,7 +45,7 @@ class Cluster(contextlib.ExitStack):
     @contextlib.contextmanager
     def mount(self, name, *options, distant=False):
         """Yields the mount point and the ID of its process."""
-        root = self.home / name
+        root = self.home / f"{name}-mount-point"  # must not hide a data directory
         root.mkdir(exist_ok=True)
         try:
             with spawn(name, *(self.distant_site if distant else ()), *self.mount_command(root, options)) as process:
