@@ -30,7 +30,9 @@ class RepairSimulationTest {
     for (long seed = first; seed < first + SEEDS; seed++) {
       moves += simulate(seed);
     }
-    assertTrue(moves > SEEDS / 4, "-Dseed=" + first + ": too few rebalancing moves: " + moves);
+    if (SEEDS > 4) { // A few histories can all lack a rebalancing by chance.
+      assertTrue(moves > SEEDS / 4, "-Dseed=" + first + ": too few rebalancing moves: " + moves);
+    }
   }
 
   @ParameterizedTest

@@ -164,17 +164,19 @@ final class AccessPolicy {
     }
   }
 
-  /// Like [#withholdMoved], for a file that has left the path of a conflict, which then loses its
-  /// base.
+  /// Like [#withholdMoved], for the entries that have left the path of a conflict, which then loses
+  /// its base.
   void withholdDeparted(Item conflict) throws IOException {
-    if (conflict.base().local().isFile()
-        && conflict.on(Side.LOCAL).id() != conflict.base().local().id()
-        && !conflict.base().local().attributes().hasOwner()
-        && hasOwnAcl(conflict)) {
-      for (Item item : tree.all()) {
-        if (origin(Side.LOCAL, item).filter(it -> it.path().equals(conflict.path())).isPresent()) {
-          restrictions.addLost(item.path(), false);
-        }
+    Entry old = conflict.base().local();
+    if (old.isAbsent() || old.id() == conflict.on(Side.LOCAL).id() || old.attributes().hasOwner()) {
+      return;
+    }
+    for (Item item : tree.all()) {
+      Item origin = origin(Side.LOCAL, item).orElse(null);
+      if (origin != null
+          && TreePath.isWithin(origin.path(), conflict.path())
+          && hasOwnAcl(origin)) {
+        restrictions.addLost(item.path(), item.on(Side.LOCAL).isDirectory());
       }
     }
   }
