@@ -6,6 +6,7 @@ import static io.skerry.proto.types.ErrorCode.NOT_FOUND;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.command.gc.ExpireTrash;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The trash in the reference model, ordered by deletion.
 final class ModelTrash {
@@ -209,9 +211,29 @@ final class ModelTrash {
   }
 
   /// Forgets the entries that were purged to free quota. The model cannot predict how many.
-  void onEviction(List<TrashedInode> remaining) {
-    List<Long> kept = remaining.stream().map(TrashedInode::number).toList();
-    entryIds().stream().filter(entryId -> !kept.contains(entryId)).forEach(this::remove);
+  ///
+  /// @param remaining the entries after the whole batch
+  /// @param later the commands that follow in the batch, which may have removed other entries
+  /// @param outcomes their outcomes
+  void onEviction(List<TrashedInode> remaining, List<Submission> later, List<Outcome> outcomes) {
+    TreeSet<Long> evicted = new TreeSet<>(entries.keySet());
+    remaining.forEach(row -> evicted.remove(row.number()));
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Done done) {
+        switch (later.get(i).command()) {
+          case RestoreTrash c -> evicted.remove(c.number());
+          // Eviction takes the oldest entries, so the command has removed the newest.
+          case EmptyTrash c ->
+              evicted.reversed().stream()
+                  .filter(c.numbers()::contains)
+                  .limit(done.ids().get(0))
+                  .toList()
+                  .forEach(evicted::remove);
+          default -> {}
+        }
+      }
+    }
+    evicted.forEach(this::remove);
   }
 
   /// Expires entries oldest first, stopping at the first one that is not due.

@@ -159,6 +159,12 @@ final class Simulation {
     for (int i = 0; i < outcomes.size(); i++) {
       if (submissions.get(i).command() instanceof NamespaceCommand) {
         compare(submissions.get(i), outcomes.get(i));
+        if (model.sessions.quotaExhausted && isRetry(outcomes.get(i))) {
+          model.trash.onEviction(
+              fixture.store().all(TrashedInode.class),
+              submissions.subList(i + 1, outcomes.size()),
+              outcomes.subList(i + 1, outcomes.size()));
+        }
       } else {
         history.onCommitted(submissions.get(i).command(), outcomes.get(i));
       }
@@ -301,18 +307,18 @@ final class Simulation {
     return new Client(id(outcome));
   }
 
+  private static boolean isRetry(Outcome outcome) {
+    return ModelTree.errorOf(outcome).equals(Optional.of(ErrorCode.RETRY));
+  }
+
   private void compare(Submission submission, Outcome actual) {
     NamespaceCommand command = (NamespaceCommand) submission.command();
     Client client = client(submission.caller());
     history.recordVersions();
     client.pending.remove(submission);
-    if (ModelTree.errorOf(actual).equals(Optional.of(ErrorCode.RETRY))
-        && (keys.hasRotated() || model.sessions.quotaExhausted)) {
+    if (isRetry(actual) && (keys.hasRotated() || model.sessions.quotaExhausted)) {
       // The key was wrapped before a rotation, or a large trash is being purged in steps to free
       // quota. A real server would retry.
-      if (model.sessions.quotaExhausted) {
-        model.trash.onEviction(fixture.store().all(TrashedInode.class));
-      }
       return;
     }
     client.responses.add(new Response(submission, actual));

@@ -241,16 +241,20 @@ class SyncFailoverTest {
       job.write("later", "new");
       eventually(() -> rebuilt.admin().files().exists("/work/job/later"));
       assertEquals(0, transferred(late.sync()));
-      assertEquals("lost".length() + "the only copy".length(), transferred(away.sync()));
-      assertEquals(
-          Map.of("kept", "old", "created", "lost", "tree/archived", "the only copy"),
-          away.contents());
-      assertEquals("lost", read(rebuilt, "/work/away/created"));
-      assertFalse(rebuilt.admin().files().exists("/work/away/deleted"));
+      assertAbsentDeviceRecovers(away, rebuilt);
       assertEquals(Map.of("kept", "old", "created", "lost", "later", "new"), job.contents());
     } finally {
       daemon.interrupt();
       daemon.join();
     }
+  }
+
+  private static void assertAbsentDeviceRecovers(Device away, Site rebuilt) throws Exception {
+    assertEquals("lost".length() + "the only copy".length(), transferred(away.sync()));
+    assertEquals(
+        Map.of("kept", "old", "created", "lost", "tree/archived", "the only copy"),
+        away.contents());
+    assertEquals("lost", read(rebuilt, "/work/away/created"));
+    assertFalse(rebuilt.admin().files().exists("/work/away/deleted"));
   }
 }

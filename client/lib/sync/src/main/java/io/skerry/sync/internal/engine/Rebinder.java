@@ -13,6 +13,7 @@ import io.skerry.sync.internal.state.LostChange;
 import io.skerry.sync.internal.state.LostChange.Ancestor;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class Rebinder {
   private final Restrictions restrictions;
   private final ReplayLog log;
   private final Map<String, LostChange> lost;
+  private final Map<Long, LostChange> heldByLocalId = new HashMap<>();
 
   /// The paths whose change the new primary has, or has replaced.
   private final Set<String> arrived = ConcurrentHashMap.newKeySet();
@@ -62,6 +64,10 @@ final class Rebinder {
     log = new ReplayLog(this::annotation);
     lost = pair.state().lostChanges();
     for (LostChange change : lost.values()) {
+      Entry local = change.held().local();
+      if (!local.isDirectory() && local.id() != 0) {
+        heldByLocalId.put(local.id(), change);
+      }
       if (change.held().remote().attributes().hasAcl()) {
         access.restoresWithoutAcl(change.path(), change.held().remote().attributes().mode());
       }
@@ -151,11 +157,32 @@ final class Rebinder {
         tracker.notice(item.path() + ": the failover lost its restricted ACL; set it again");
       }
       Entry found = withDigest(item, change == null ? List.of(item.base()) : change.versions());
-      Entries base = change == null ? bind(item.base(), found) : base(change, item.base(), found);
+      Entries base =
+          change == null
+              ? bind(item.base(), found)
+              : keepLocalEdit(item, base(change, item.base(), found));
       return new Item(item.path(), base, item.current().with(Side.REMOTE, found));
     } catch (IOException e) {
       return item.with(Side.REMOTE, tracker.unreadable(item.path(), e));
     }
+  }
+
+  /// A local edit that has restored the content that a failover brought back must remain an edit.
+  /// Otherwise, if this pass is interrupted, another device could repeat its lost deletion or
+  /// replacement of that content.
+  private Entries keepLocalEdit(Item item, Entries corrected) throws IOException {
+    Entry local = item.on(Side.LOCAL);
+    Entry ancestor = corrected.local();
+    boolean restored =
+        local.isFile()
+            && ancestor.isFile()
+            && local.size() == ancestor.size()
+            && !local.sameVersion(item.base().local())
+            && !ancestor.sameContent(item.base().local())
+            && reader.hash(Side.LOCAL, item.path(), local).digest().equals(ancestor.digest());
+    return restored
+        ? corrected.with(Side.LOCAL, ancestor.withoutStamp().withDigest(UNSEEN))
+        : corrected;
   }
 
   /// A mode is applied again, but a folder does not synchronize ACLs.
@@ -293,10 +320,20 @@ final class Rebinder {
     boolean inSnapshot =
         held.isAbsent()
             ? recovered.isAbsent()
-                && change.ancestors().stream()
-                    .noneMatch(it -> !it.old() && known.equals(Optional.of(it.entries())))
+                && (change.ancestors().stream()
+                        .noneMatch(it -> !it.old() && known.equals(Optional.of(it.entries())))
+                    || wasRenamedBeforeRecoveryPoint(change))
             : recovered.resembles(held) && hasMode(recovered, held);
     return !hasReturned(change) && (inSnapshot || log.contains(change));
+  }
+
+  /// Both ends of a rename must count as arrived, or a later rename back would delete both names.
+  private boolean wasRenamedBeforeRecoveryPoint(LostChange deletion) throws IOException {
+    Entry last = deletion.versions().get(0).local();
+    LostChange target = heldByLocalId.get(last.id());
+    return target != null
+        && target.held().local().sameContent(last)
+        && atRecoveryPoint(target).resembles(target.held().remote());
   }
 
   /// Returns whether the path had an entry like the held one, and then something else. A record of

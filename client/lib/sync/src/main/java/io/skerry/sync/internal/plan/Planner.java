@@ -136,6 +136,8 @@ public final class Planner {
       if (adoptsAttributes(item.on(target).attributes(), item.on(target.other()).attributes())) {
         add(Step.Kind.ATTRIBUTES, target, item);
       }
+    } else if (differ && isRestoredContent(item)) {
+      add(Step.Kind.ATTRIBUTES, Side.REMOTE, item); // The new time marks the edit for others.
     } else if (differ && affects(item, target)) {
       add(Step.Kind.ATTRIBUTES, target, item);
     } else if (differ && affects(item, target.other())) {
@@ -145,6 +147,14 @@ public final class Planner {
     } else if (!item.current().equals(item.base())) {
       plan.steps().add(new Step(Step.Kind.AGREE, target, item));
     }
+  }
+
+  /// Returns whether a local edit has produced the content that a failover has brought back.
+  private boolean isRestoredContent(Item item) {
+    return direction.modifies(Side.REMOTE)
+        && item.changed(Side.LOCAL)
+        && !item.changed(Side.REMOTE)
+        && affects(item, Side.REMOTE);
   }
 
   /// Without a base, neither side's mode is known to be newer, so a private entry stays private.
