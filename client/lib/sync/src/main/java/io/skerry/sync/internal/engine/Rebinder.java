@@ -230,10 +230,7 @@ final class Rebinder {
     Entries held = change.held();
     Optional<Entries> known = knownVersion(change, found);
     if (!base.remote().isUnbound() && (base.remote().isPresent() || held.remote().isPresent())) {
-      // The base has been corrected, but another device may have applied an older change since.
-      return found.sameVersion(base.remote())
-          ? base
-          : known.map(it -> bind(it, found)).orElse(base);
+      return rebase(held, base, found, known);
     }
     if (known.equals(Optional.of(held))) {
       return bind(held, found);
@@ -270,6 +267,21 @@ final class Rebinder {
             && found.resembles(recovered)
         ? unseenAncestor(held, found)
         : Entries.ABSENT;
+  }
+
+  /// Revises a base that an earlier pass has corrected. Since then, another device may have applied
+  /// an older change, or a user may have returned to the base's content, which gives it a new time.
+  private static Entries rebase(Entries held, Entries base, Entry found, Optional<Entries> known) {
+    Entry agreed = base.remote();
+    if (known.isEmpty()
+        && found.isFile()
+        && agreed.isFile()
+        && found.size() == agreed.size()
+        && !found.resembles(agreed)
+        && !agreed.sameContent(held.remote())) {
+      return base.with(Side.REMOTE, agreed.withoutStamp().withDigest(UNSEEN));
+    }
+    return found.sameVersion(agreed) ? base : known.map(it -> bind(it, found)).orElse(base);
   }
 
   /// Returns the version of a change that the new primary has. An ancestor's content with another
