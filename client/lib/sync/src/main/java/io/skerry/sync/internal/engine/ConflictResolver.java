@@ -132,6 +132,8 @@ final class ConflictResolver {
     } while (existing.isPresent() && !(inPlace && isCopyOfLoser(step, copy, existing)));
     if (side == Side.LOCAL) {
       state.setProperty(ConflictRegistry.LOCAL_COPIES, copy, step.path());
+    } else {
+      state.update(() -> state.recordRemoteConflictCopy(step.path(), step.item().current()));
     }
     tracker.revisit(copy);
     if (!restrictions.isLost(step.path())) {

@@ -29,7 +29,7 @@ final class Ancestry {
   /// Adds the next row of the history.
   void add(String path, Ancestor version) {
     if (version.entries().remote().isUnbound()) {
-      // It ended before the device reached that primary, so there was no ID to ask about.
+      // It lost a conflict, or ended before the device reached that primary and learned its ID.
       gaps.add(path);
       versions.remove(path);
       return;

@@ -242,6 +242,16 @@ public final class SyncState implements Closeable {
     }
   }
 
+  /// Records that the remote entry of a conflict is kept as a copy, which this device may never
+  /// download. After a failover that loses the copy, the winner then meets it as a conflict again.
+  public void recordRemoteConflictCopy(String path, Entries current) throws IOException {
+    if (seenFrom != NO_SEQUENCE) {
+      Entries unbound = current.with(Side.REMOTE, current.remote().unbound());
+      addToHistory(
+          new Row(path, unbound, seenFrom, seenBy).write().put(seenBy).put(false).put(seenFrom));
+    }
+  }
+
   private void addToHistory(RecordCodec value) throws IOException {
     database.execute("INSERT INTO history VALUES (NULL, ?)", encrypt(HISTORY, value));
     database.execute("DELETE FROM history WHERE id <= last_insert_rowid() - " + MAX_HISTORY);

@@ -57,6 +57,7 @@ class SyncSimulationTest {
     "201717, FAILOVER, false",
     "401467, FAILOVER, false",
     "502285, FAILOVER, false",
+    "601546, FAILOVER, false",
     "5199286990424506332, CONCURRENT, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
