@@ -1,5 +1,6 @@
 package io.skerry.testkit.sync;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -212,6 +213,7 @@ public abstract class EndpointContract {
   protected void sinkCombinesDataHolesAndOldRanges() throws IOException {
     byte[] old = Contents.of(3, 300_000);
     Entry basis = write("f", old).withDigest(Chunker.split(old).fingerprint());
+    await().until(() -> !endpoint.isBeingWritten("f")); // See SyncedFolder.awaitClosed.
     byte[] expected = ByteBuffer.allocate(200_120).put(NEW).put(old, 5, 200_000).array();
     Outcome.Applied applied;
     try (Sink sink = endpoint.create("f", basis, FILE, "tag")) {

@@ -79,6 +79,7 @@ class SharedFolderSyncTest {
     }
 
     SyncReport attempt() throws IOException {
+      SyncedFolder.awaitClosed(folder);
       try (FolderSync sync = open()) {
         return sync.sync(Scan.RETRY);
       }

@@ -1,11 +1,13 @@
 package io.skerry.testkit.sync;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
+import io.skerry.sync.folder.FolderSync;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.engine.SyncOptions;
@@ -14,8 +16,11 @@ import io.skerry.sync.internal.folder.FolderEndpoint;
 import io.skerry.sync.internal.state.SyncState;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /// A local folder that is paired with a cluster directory.
@@ -45,7 +50,32 @@ final class SyncedFolder implements AutoCloseable {
     return remote;
   }
 
+  /// Waits until the files that a test has closed have no writer, since a pass would skip them.
+  /// While another test starts a process, that process holds copies of all our descriptors.
+  static void awaitClosed(Path root) throws IOException {
+    try (Endpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX)) {
+      Files.walkFileTree(
+          root,
+          new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+              String path = root.relativize(file).toString();
+              if (!path.startsWith(FolderSync.STATE_DIRECTORY) && folder.isBeingWritten(path)) {
+                await().until(() -> !folder.isBeingWritten(path));
+              }
+              return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) {
+              return FileVisitResult.CONTINUE; // The pass reports it.
+            }
+          });
+    }
+  }
+
   SyncReport attempt(SyncListener listener) throws IOException {
+    awaitClosed(root);
     return new SyncPair(local, remote, state, SyncOptions.defaults("test"), listener)
         .sync(Scan.RETRY);
   }

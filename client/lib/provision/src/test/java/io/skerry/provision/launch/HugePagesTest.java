@@ -60,8 +60,11 @@ final class HugePagesTest {
       throws IOException {
     Path release = Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"25\"\n");
     Path java = Files.createDirectories(dir.resolve("bin")).resolve("java");
-    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$GLIBC_TUNABLES\" \"$@\"\n");
-    assertTrue(java.toFile().setExecutable(true));
+    // Written by a child process, since a descriptor of ours could be inherited and cause ETXTBSY.
+    String script = "#!/bin/sh\nprintf '%s\\n' \"$GLIBC_TUNABLES\" \"$@\"\n";
+    String write = "printf %s \"$1\" >\"$0\" && chmod 700 \"$0\"";
+    Process writer = new ProcessBuilder("sh", "-c", write, java.toString(), script).start();
+    assertEquals(0, writer.onExit().join().exitValue());
     String launcher = "../../../deploy/src/dist/bin/skerry";
     ProcessBuilder builder =
         new ProcessBuilder("sh", launcher, "server", role.label(), "--config", release.toString());

@@ -1,11 +1,12 @@
 package io.skerry.syncdaemon.desktop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.proto.types.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -23,8 +24,7 @@ public record FakePrograms(Path home) {
   /// Creates a program that records its arguments and then runs `script` in the home directory.
   public void add(String name, String script) throws IOException {
     Path file = Files.createDirectories(home.resolve("bin")).resolve(name);
-    Files.writeString(
-        file,
+    String text =
         """
         #!/bin/sh
         PATH=/usr/bin:/bin
@@ -32,8 +32,12 @@ public record FakePrograms(Path home) {
         printf '%%s\\0' "$@" >>%s.arguments
         %s
         """
-            .formatted(home, name, script));
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+            .formatted(home, name, script);
+    // If this process wrote the file, a process that another test is starting could inherit the
+    // descriptor, and executing the file would fail with ETXTBSY.
+    String write = "printf %s \"$1\" >\"$0\" && chmod 700 \"$0\"";
+    Process writer = new ProcessBuilder("sh", "-c", write, file.toString(), text).start();
+    assertEquals(0, writer.onExit().join().exitValue());
   }
 
   /// Returns the arguments of all calls of a program.

@@ -41,7 +41,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
+@ResourceLock(TestFolder.LOCK)
 class FolderEndpointTest {
   static final Operation.Action DELETE = new Operation.Delete();
   private static final int MIB = 1 << 20;

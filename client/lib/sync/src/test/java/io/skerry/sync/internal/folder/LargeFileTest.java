@@ -34,10 +34,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cost and the safety of copying large files between real folders.
+@ResourceLock(TestFolder.LOCK)
 class LargeFileTest {
   private static final int MIB = 1 << 20;
   private static final Path COUNTERS = Path.of("/proc/thread-self/io");

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("e2e")
 @ParameterizedClass
 @EnumSource(DiskBackend.class)
+@ResourceLock(TestFolder.LOCK)
 class MountedFolderTest {
   @Parameter DiskBackend backend = DiskBackend.LINUX;
 

@@ -14,9 +14,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Counts the system calls of a pass between two folders with `strace`.
 @Tag("e2e")
+@ResourceLock(TestFolder.LOCK)
 class SystemCallCountTest {
   private static final int FILES = 100;
 

@@ -27,6 +27,11 @@ import java.util.Random;
 
 /// A folder with its endpoint, and the actions of its user.
 final class TestFolder implements AutoCloseable {
+  /// The `@ResourceLock` of every test that uses a folder or starts a process. While a process
+  /// starts, it holds copies of all our descriptors, so a file that another test has closed would
+  /// still have a writer.
+  static final String LOCK = "io.skerry.sync.internal.folder.TestFolder";
+
   static final Attributes ATTRIBUTES = new Attributes(0640, 1_600_000_000 * Stat.SECOND, "");
 
   final Path root;
