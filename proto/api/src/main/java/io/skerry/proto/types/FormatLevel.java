@@ -5,14 +5,17 @@ import java.util.Optional;
 /// Versions of the disk and wire formats that all servers of a cluster must support. Thread-safe.
 ///
 /// A server supports every level from [#INITIAL] to [#NEWEST]. To change a format, add a constant
-/// named after the feature, make it [#NEWEST], and use the feature only once `skerry upgrade
+/// for the next release, make it [#NEWEST], and use the format only once `skerry upgrade
 /// --finalize` has raised the cluster to that level.
 public final class FormatLevel {
   /// The formats of Skerry 0.1.0.
   public static final int INITIAL = 1;
 
+  /// The formats that Skerry 0.2.0 adds.
+  public static final int RELEASE_0_2 = 2;
+
   /// The highest level of this version.
-  public static final int NEWEST = INITIAL;
+  public static final int NEWEST = RELEASE_0_2;
 
   /// A level without features, for testing upgrades. No release will use this number.
   public static final int SYNTHETIC = 1_000;
@@ -25,6 +28,13 @@ public final class FormatLevel {
   /// Returns the highest level that this process supports.
   public static int supported() {
     return Boolean.parseBoolean(System.getenv(SYNTHETIC_VARIABLE)) ? SYNTHETIC : NEWEST;
+  }
+
+  /// Returns the error message for a feature that the cluster's level does not allow yet.
+  ///
+  /// @param feature the subject of the sentence, such as `Sharing a file`
+  public static String notFinalized(String feature) {
+    return feature + " needs a finalized upgrade; an administrator runs: skerry upgrade --finalize";
   }
 
   /// Returns why a server cannot be a member of a cluster, or empty if it can.
