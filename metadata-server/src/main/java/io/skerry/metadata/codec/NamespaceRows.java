@@ -137,6 +137,9 @@ final class NamespaceRows {
   }
 
   private static Optional<HistoryPolicy> replicaSchedule(List<Integer> counts) {
+    if (!counts.isEmpty() && counts.size() < 3) {
+      throw new IllegalArgumentException("incomplete snapshot schedule");
+    }
     return counts.isEmpty()
         ? Optional.empty()
         : Optional.of(new HistoryPolicy(counts.get(0), counts.get(1), counts.get(2), 0, 0));
