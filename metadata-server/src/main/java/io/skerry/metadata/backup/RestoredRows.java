@@ -95,7 +95,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
       case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
       case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME, ACTIVITY -> Optional.of(row);
-      case LINKED_ACCOUNT, ACCESS_EXCHANGE -> Optional.of(row);
+      case LINKED_ACCOUNT, ACCESS_EXCHANGE, MENTIONED_ID, MENTION_SCAN, BUCKET_NAME ->
+          Optional.of(row);
       case RELOCATION -> Optional.of(Relocation.started(((Relocation) row).namespace(), 1));
       case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
@@ -172,6 +173,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
       case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES, STORE_ROLLBACK -> 0;
       case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
+      case CHOSEN_UID, CHOSEN_GID, FORMER_UID, REASSIGNED -> 0;
       case BACKUP_INTERVAL, BACKUP_KEEP, BACKUP_STORE, LAST_BACKUP, STORE, RELOCATIONS -> 0;
       case TRASH, TRASH_TRIMMED, TRASH_EVICTION, RECLAIMING_SPACE -> 0;
       case KEYS_REWRAPPED,

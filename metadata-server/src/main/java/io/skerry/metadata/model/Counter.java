@@ -19,6 +19,15 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     PLACEMENT_GROUP(8),
     UID(9),
     GID(10),
+    /// Present if an administrator chose the uid that is the scope. The value is the chosen number,
+    /// which differs if a mirror link imported the user under another.
+    CHOSEN_UID(150),
+    /// Like [#CHOSEN_UID], for a gid.
+    CHOSEN_GID(151),
+    /// The former uid of the user whose uid is the scope, until the files have the new one.
+    FORMER_UID(152),
+    /// A namespace's last generation when files were last given to another uid, history included.
+    REASSIGNED(153),
     /// Number of inodes in a namespace, for `df`.
     INODES_LIVE(11),
     /// Total length of a namespace's extents.

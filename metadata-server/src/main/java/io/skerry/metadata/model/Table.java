@@ -100,6 +100,9 @@ public enum Table {
   RELOCATION(112),
   ROLLBACK(119),
   PARTNER_TOKEN(120),
+  MENTIONED_ID(150),
+  MENTION_SCAN(151),
+  BUCKET_NAME(152),
   RESERVED_BYTES(130);
 
   private static final List<Table> ALL = List.of(values());

@@ -13,6 +13,8 @@ import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.account.LinkedAccount;
+import io.skerry.metadata.model.account.MentionScan;
+import io.skerry.metadata.model.account.MentionedId;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
@@ -97,6 +99,7 @@ import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.object.BucketName;
 import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.ObjectMetadata;
@@ -365,6 +368,10 @@ public final class SampleRows {
           new Allocation(78, CHUNK, 3, 21, 2, 3, 2)
               .withReservation(new Allocation.Reservation(900, 400, List.of(0L, -1L, 44L))),
           new ReservedBytes(3, 44, 78, 900, 400),
+          new MentionedId(3, true, -2),
+          new MentionScan(Optional.of(Inode.key(3, new InodeId(44)))),
+          new MentionScan(Optional.empty()),
+          new BucketName(3, new Name("logs"), 1001, new BucketName.Export(44, true, 4, 78)),
           new Namespace(
                   9,
                   "stretched",

@@ -42,7 +42,7 @@ public final class NamespacePurgePlanner {
   private static boolean needsSweep(Table table) {
     return switch (table) {
       case FEED_TIMELINE, COMPACTION_CANDIDATE, QUOTA_SCAN, PENDING_REENCRYPTION -> true;
-      case RELOCATION -> true;
+      case RELOCATION, BUCKET_NAME, MENTIONED_ID -> true;
       case MIRROR_PARTNER, HANDOVERS -> true;
       // Removed by a step of their own.
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> false;
@@ -64,7 +64,7 @@ public final class NamespacePurgePlanner {
       // Removed or revoked by UnregisterNamespace.
       case RETIRED_KEY, CREDENTIAL, TOKEN, USER, ACCESS_EXCHANGE -> false;
       // Not part of a namespace.
-      case LINKED_ACCOUNT -> false;
+      case LINKED_ACCOUNT, MENTION_SCAN -> false;
       case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;
       case SITE_NAME -> false;
       case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, ACTIVITY, USER_GROUP -> false;
