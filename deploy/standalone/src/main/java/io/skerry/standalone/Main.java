@@ -5,6 +5,7 @@ import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.IoFailures;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.Spelling;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.local.LocalDirectories;
@@ -154,13 +155,13 @@ public final class Main {
         Skerry is ready%s.
         Back up %s: no file can be decrypted without it.
         To use it from another terminal:
-           export SKERRY_DIR='%s'
+           %s
            %s ls -l /\
         """
             .formatted(
                 layout.isRemoved(node.name()) ? "" : location,
                 layout.masterKey(),
-                layout.dir(),
+                ShellCommand.export("SKERRY_DIR", layout.dir()),
                 environment.variable("SKERRY_COMMAND").orElse("skerry"));
     banner.lines().forEach(Main::print);
     opened.protection().stream()

@@ -15,6 +15,7 @@ import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +56,10 @@ record DiskHealth(LocalGroups groups, RootGroupSnapshot snapshot, HeartbeatTrack
 
   private HealthProblem drainProblem(Node node, NodeDisks disks) {
     String action = "moving its chunks to the node's other disks";
-    String advice = "keep it mounted until skerry node show " + node.name() + " no longer lists it";
+    String advice =
+        "keep it mounted until "
+            + ShellCommand.of("skerry node show %s", node.name())
+            + " no longer lists it";
     if (OverflowPlanner.overflows(disks.storedBytes(), disks.usableBytes())) {
       boolean moving =
           snapshot.placementGroups().stream()

@@ -12,6 +12,7 @@ import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +50,9 @@ public final class ErasureCodingReport {
                 Subject.namespace(namespace.name()),
                 tooFewNodes(kind),
                 "data stays replicated, which is equally durable but uses more space",
-                ("add storage nodes, or disable erasure coding: skerry namespace set %s"
-                        + " erasure-coding=none")
-                    .formatted(namespace.name())));
+                "add storage nodes, or disable erasure coding: "
+                    + ShellCommand.of(
+                        "skerry namespace set %s erasure-coding=none", namespace.name())));
       }
     }
     if (!codedNamespaces.isEmpty() && !snapshot.hasLiveWorker()) {

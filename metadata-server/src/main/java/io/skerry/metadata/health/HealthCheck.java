@@ -30,6 +30,7 @@ import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.store.StoreStatus;
 import java.time.Duration;
@@ -388,9 +389,11 @@ public final class HealthCheck {
     return new HealthNotice(
         NoticeCode.SERVER_NEVER_STARTED,
         Subject.server(token.role(), token.name()),
-        ("%s %s was issued a certificate but has never sent a heartbeat; start it, or"
-                + " run: skerry node revoke %s")
-            .formatted(token.role().label(), token.name(), token.name()));
+        ("%s %s was issued a certificate but has never sent a heartbeat; start it, or" + " run: %s")
+            .formatted(
+                token.role().label(),
+                token.name(),
+                ShellCommand.of("skerry node revoke %s", token.name())));
   }
 
   private long addInconsistencies(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
@@ -445,7 +448,8 @@ public final class HealthCheck {
                 "down, last heartbeat %d s ago"
                     .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
                 "no requests are blocked",
-                "start it on its host: skerry server worker --config FILE"
+                "start it on its host: "
+                    + ShellCommand.of("skerry server worker --config FILE")
                     + rejoinAdvice(snapshot, node)));
       }
     }

@@ -13,6 +13,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,8 +121,8 @@ final class InconsistencyReport {
               !stuck || rows.isRestorePending()
                   ? ""
                   : "automatic repair has not converged; restart the node, and if that does not"
-                      + " help, drain it: skerry node drain "
-                      + node));
+                      + " help, drain it: "
+                      + ShellCommand.of("skerry node drain %s", node)));
     }
     List<Inconsistency> unverified =
         inconsistencies.stream()

@@ -12,6 +12,7 @@ import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -107,7 +108,9 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
                   ? "has " + recent + " new import notice(s)"
                   : "omits shares or credentials";
           String text =
-              "mirror %1$s %2$s; see: skerry mirror status %1$s".formatted(link.name(), state);
+              "mirror %s %s; see: %s"
+                  .formatted(
+                      link.name(), state, ShellCommand.of("skerry mirror status %s", link.name()));
           lines.add(
               new HealthNotice(NoticeCode.MIRROR_ACCOUNTS_DIFFER, Subject.namespace(name), text));
         }
@@ -166,7 +169,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
           Subject.namespace(namespace),
           "mirror %s with %s %s".formatted(link.name(), link.config().peer().siteName(), state),
           effect,
-          "run: skerry mirror " + command + ' ' + link.name());
+          "run: " + ShellCommand.of("skerry mirror %s %s", command, link.name()));
     }
   }
 

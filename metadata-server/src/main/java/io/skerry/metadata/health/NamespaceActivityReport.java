@@ -22,6 +22,7 @@ import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -118,7 +119,8 @@ public final class NamespaceActivityReport {
         new OldKeyUsage(state, row)
             .obstacle()
             .map(it -> "waiting for " + it)
-            .orElse("see: skerry key reencrypt /" + namespace.name() + " --status");
+            .orElse(
+                "see: " + ShellCommand.of("skerry key reencrypt /%s --status", namespace.name()));
     addLine(
         namespace,
         NoticeCode.REENCRYPTION,

@@ -7,6 +7,7 @@ import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,8 @@ record PauseReport(Map<Job, Duration> remaining) {
                 "paused for another %s: %s"
                     .formatted(formatDuration(entry.getValue()), IMPACT.get(entry.getKey())),
                 "",
-                "resume the job as soon as possible: skerry job resume " + entry.getKey().label()))
+                "resume the job as soon as possible: "
+                    + ShellCommand.of("skerry job resume %s", entry.getKey().label())))
         .toList();
   }
 
@@ -58,11 +60,11 @@ record PauseReport(Map<Job, Duration> remaining) {
             new HealthNotice(
                 NoticeCode.JOB_PAUSED,
                 Subject.job(entry.getKey()),
-                "%s is paused for another %s; to resume: skerry job resume %s"
+                "%s is paused for another %s; to resume: %s"
                     .formatted(
                         entry.getKey().label(),
                         formatDuration(entry.getValue()),
-                        entry.getKey().label())))
+                        ShellCommand.of("skerry job resume %s", entry.getKey().label()))))
         .toList();
   }
 

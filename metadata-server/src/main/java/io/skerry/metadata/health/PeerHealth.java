@@ -9,6 +9,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -85,9 +86,9 @@ final class PeerHealth {
   }
 
   private static String operatorAction(HeartbeatTracker.Voter server) {
-    return ("start the server, or check connectivity to %s; if it is permanently lost:"
-            + " skerry node remove %s --lost")
-        .formatted(server.address(), server.name());
+    return "start the server, or check connectivity to %s; if it is permanently lost: %s"
+        .formatted(
+            server.address(), ShellCommand.of("skerry node remove %s --lost", server.name()));
   }
 
   private String describeQuorumImpact(

@@ -13,7 +13,7 @@ import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
-import io.skerry.proto.types.ShellWord;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -80,7 +80,10 @@ public final class RollbackReport {
               .flatMap(it ->
                   it.readApplied(view ->
                       Ancestry.of(view, namespace.id(), share.directory(), Share.MAX_DEPTH)))
-              .map(it -> entry.remedy().replace(placeholder, ShellWord.quote(it.path(namespace))))
+              .map(it ->
+                  entry
+                      .remedy()
+                      .replace(placeholder, ShellCommand.of("%s", it.path(namespace)).toString()))
               .orElse(entry.remedy());
         }
       }

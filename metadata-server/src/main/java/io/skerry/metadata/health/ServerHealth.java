@@ -7,6 +7,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -122,10 +123,11 @@ final class ServerHealth {
               subject,
               "chunk index is corrupt: " + corruption,
               "the node serves the chunks it can read, but they are no longer verified or scrubbed",
-              ("run skerry node drain %s; when the drain completes, stop the node, empty that"
-                      + " directory, start the node and run skerry node resume %s. Check the disk"
-                      + " (smartctl)")
-                  .formatted(name, name)));
+              ("run %s; when the drain completes, stop the node, empty that directory, start"
+                      + " the node and run %s. Check the disk (smartctl)")
+                  .formatted(
+                      ShellCommand.of("skerry node drain %s", name),
+                      ShellCommand.of("skerry node resume %s", name))));
     }
   }
 

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,11 +18,13 @@ record SingleReplicaReport(List<Namespace> namespaces) {
     if (!stored.isEmpty()) {
       boolean anySite = stored.stream().allMatch(it -> it.policy().sites().isUnconstrained());
       String text =
-          "%s one replica; add nodes, then run: skerry namespace set %s %s"
+          "%s one replica; add nodes, then run: %s"
               .formatted(
                   stored.size() == 1 ? "has" : "have",
-                  stored.size() == 1 ? stored.getFirst().name() : "NAME",
-                  anySite ? "replicas=3" : "sites=SITE=N,...");
+                  ShellCommand.of(
+                      "skerry namespace set %s %s",
+                      stored.size() == 1 ? stored.getFirst().name() : "NAME",
+                      anySite ? "replicas=3" : "sites=SITE=N,..."));
       warnings.add(notice(NoticeCode.SINGLE_DATA_REPLICA, stored, text));
     }
     List<Namespace> written =

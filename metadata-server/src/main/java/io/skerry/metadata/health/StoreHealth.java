@@ -7,6 +7,7 @@ import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.Units;
 import io.skerry.store.StoreStatus;
 import java.time.Duration;
@@ -99,7 +100,8 @@ public record StoreHealth(
                     ? ", but %s that is only in the store cannot be read"
                         .formatted(Units.formatRoundedSize(onlyCopyBytes))
                     : ""),
-            "fix the reported cause; to check each server: skerry store show " + store.name()));
+            "fix the reported cause; to check each server: "
+                + ShellCommand.of("skerry store show %s", store.name())));
   }
 
   /// Describes the uploads and the unfinished backup, if there are any.

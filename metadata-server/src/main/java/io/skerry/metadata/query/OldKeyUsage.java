@@ -22,6 +22,7 @@ import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,8 @@ public record OldKeyUsage(StateReader state, Reencryption progress) {
     }
     if (namespace().isErased()) {
       return Optional.of(
-          "a namespace key, which was erased: skerry key rotate /" + namespace().name());
+          "a namespace key, which was erased: "
+              + ShellCommand.of("skerry key rotate /%s", namespace().name()));
     }
     ClusterMap map = ClusterMap.of(state);
     if (map.nodes().stream().noneMatch(node -> node.role() == Role.WORKER && node.up())) {

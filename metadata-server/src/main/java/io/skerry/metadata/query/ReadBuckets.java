@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.ShellCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -50,9 +51,11 @@ public record ReadBuckets(int namespace) {
     Inode root = state.require(Inode.key(namespace, InodeId.ROOT), ErrorCode.NOT_FOUND);
     if ((root.ownership().mode() & STICKY) == 0) {
       throw RejectedException.notPermitted(
-          ("namespace %1$s is not set up for buckets; to serve its top-level directories as"
-                  + " buckets, run: skerry chmod 1777 /%1$s")
-              .formatted(BucketNamespace.NAME));
+          ("namespace %s is not set up for buckets; to serve its top-level directories"
+                  + " as buckets, run: %s")
+              .formatted(
+                  BucketNamespace.NAME,
+                  ShellCommand.of("skerry chmod 1777 /%s", BucketNamespace.NAME)));
     }
   }
 

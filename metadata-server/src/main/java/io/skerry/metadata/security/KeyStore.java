@@ -1,6 +1,7 @@
 package io.skerry.metadata.security;
 
 import io.skerry.daemon.tls.SecretFilePermissions;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,10 @@ public final class KeyStore {
     }
     if (SecretFilePermissions.isAccessibleToOthers(file)) {
       throw new IOException(
-          "master key file " + file + " is accessible to other users; run: chmod 600 " + file);
+          "master key file "
+              + file
+              + " is accessible to other users; run: "
+              + ShellCommand.of("chmod 600 %s", file));
     }
     try {
       return KeyStoreText.parse(Files.readString(file, StandardCharsets.ISO_8859_1));

@@ -1,6 +1,7 @@
 package io.skerry.metadata.security;
 
 import io.skerry.daemon.tls.SecretFilePermissions;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.net.URI;
@@ -153,7 +154,8 @@ final class TransitKey implements MasterKey {
     Path file = Path.of(entry.tokenFile());
     try {
       if (SecretFilePermissions.isAccessibleToOthers(file)) {
-        throw new IOException("accessible to other users; run: chmod 600 " + file);
+        throw new IOException(
+            "accessible to other users; run: " + ShellCommand.of("chmod 600 %s", file));
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.store.Directories;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,10 +47,13 @@ final class BootstrapMarkers {
       throw new StartRefusedException(
           RefusalCode.DIRECTORY_EMPTIED,
           Subject.localPath(config.dataDir()),
-          ("data directory %s is empty, but this server has run before (%s); mount its volume. If"
-               + " the volume is lost, run skerry node remove %s --lost and join under a new name,"
-               + " or restore a backup if the cluster has no quorum")
-              .formatted(config.dataDir(), startedMarker(), config.node()));
+          ("data directory %s is empty, but this server has run before (%s); mount its"
+                  + " volume. If the volume is lost, run %s and join under a new name, or restore"
+                  + " a backup if the cluster has no quorum")
+              .formatted(
+                  config.dataDir(),
+                  startedMarker(),
+                  ShellCommand.of("skerry node remove %s --lost", config.node())));
     }
   }
 

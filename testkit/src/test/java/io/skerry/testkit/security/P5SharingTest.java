@@ -527,6 +527,6 @@ class P5SharingTest {
         denied(() -> read(bob, parent + "/sibling"))
             .contains("on " + root + "/private, but its mode 0700 gives others ---"));
     write(alice, root + "/it's", 0600);
-    assertTrue(denied(() -> read(bob, root + "/it's")).endsWith("'" + root + "/it'\\''s'"));
+    assertTrue(denied(() -> read(bob, root + "/it's")).endsWith('"' + root + "/it's\""));
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Entry;
@@ -218,10 +219,15 @@ final class AttributeMapper {
           && checkedIds.add(subject.tag() + subject.name())
           && (user ? to.users() : to.groups()).isFree(Integer.parseUnsignedInt(subject.name()))) {
         warnings.report(
-            ("%s: no %s has the ID %s, so a future one can get it and access these files; reserve"
-                    + " it with: skerry %2$s create NAME --%4$s %3$s")
+            ("%s: no %s has the ID %s, so a future one can get it and access these files;"
+                    + " reserve it with: %s")
                 .formatted(
-                    source.path(), user ? "user" : "group", subject.name(), user ? "uid" : "gid"));
+                    source.path(),
+                    user ? "user" : "group",
+                    subject.name(),
+                    ShellCommand.of(
+                        "skerry %s create NAME --%s %s",
+                        user ? "user" : "group", user ? "uid" : "gid", subject.name())));
       }
     }
   }

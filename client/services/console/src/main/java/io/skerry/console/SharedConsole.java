@@ -6,6 +6,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.http.ConsoleHandler;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.web.GatewayListener;
 import io.skerry.web.Registration;
 import io.skerry.web.WebServer;
@@ -74,13 +75,13 @@ public final class SharedConsole implements AutoCloseable {
   }
 
   private static String loginCommand(GatewayListener listener, URI url) {
-    return "skerry login "
-        + url
-        + listener
-            .selfSigned()
-            .flatMap(_ -> listener.address().certificate())
-            .map(it -> " --fingerprint " + it.fingerprint())
-            .orElse("");
+    return ShellCommand.of(
+            "skerry login %s %s",
+            url,
+            listener.selfSigned().flatMap(_ -> listener.address().certificate()).stream()
+                .map(it -> ShellCommand.of("--fingerprint %s", it.fingerprint()))
+                .toList())
+        .toString();
   }
 
   /// Returns the URL for browsers, without a final slash.

@@ -12,6 +12,7 @@ import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
 import java.io.Closeable;
@@ -491,12 +492,12 @@ final class LinkSession implements Closeable {
       LinkDirectory.Side identity =
           rest == Side.LOCAL ? link.directory().local() : link.directory().remote();
       String message =
-          ("the link was deleted at %s; to end it for %s%s," + " run skerry mirror delete %s there")
+          "the link was deleted at %s; to end it for %s%s, run %s there"
               .formatted(
                   row.peer().siteName(),
                   identity.describe(),
                   row.role() == Role.PRIMARY ? "" : " and make that writable",
-                  row.name());
+                  ShellCommand.of("skerry mirror delete %s", row.name()));
       failRequest(rest, Requests.pending(row), message);
       stopThreads();
       side.report(new MirrorReport(report().lag(), 0, 0, 0, 0, List.of(), message));

@@ -7,6 +7,7 @@ import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
 import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -141,9 +142,9 @@ public final class MirrorOperations {
     }
     if (row.role() != Role.PEER) {
       message +=
-          "\nunless that is done, also run skerry mirror delete %s for %s%s"
+          "\nunless that is done, also run %s for %s%s"
               .formatted(
-                  link.name(),
+                  ShellCommand.of("skerry mirror delete %s", link.name()),
                   row.peer().describe(),
                   row.role() == Role.PRIMARY ? ", which stays read-only until then" : "");
     }
@@ -272,8 +273,10 @@ public final class MirrorOperations {
         ? new Failback(true, result.result())
         : new Failback(
             false,
-            "the failback is authorized here; to start it, run at %s: skerry mirror failback %s"
-                .formatted(link.peer().siteName(), link.name()));
+            "the failback is authorized here; to start it, run at %s: %s"
+                .formatted(
+                    link.peer().siteName(),
+                    ShellCommand.of("skerry mirror failback %s", link.name())));
   }
 
   /// Reads and hashes both sides: the recovery point of a one-way link, whose next round repairs
@@ -306,9 +309,8 @@ public final class MirrorOperations {
     throw new IOException(
         result.result()
             + (frozen
-                ? "; this side is frozen: repeat the command or, if the other side is lost, run"
-                    + " skerry mirror failover "
-                    + link.name()
+                ? "; this side is frozen: repeat the command or, if the other side is lost, run "
+                    + ShellCommand.of("skerry mirror failover %s", link.name())
                 : ""));
   }
 
@@ -316,7 +318,8 @@ public final class MirrorOperations {
   private static MirrorLink submit(MirrorLink row, Request wanted) throws IOException {
     if (row.role() == Role.PROMOTING) {
       throw new IOException(
-          "a failover is unfinished; repeat skerry mirror failover " + row.name());
+          "a failover is unfinished; repeat "
+              + ShellCommand.of("skerry mirror failover %s", row.name()));
     } else if (wanted.kind() == Request.Kind.VERIFY && Requests.changesRoles(row)) {
       throw new IOException("a switchover or failback is pending; verify when it has finished");
     }
@@ -352,9 +355,8 @@ public final class MirrorOperations {
                 .filter(age -> age.compareTo(SERVICE_TIMEOUT) < 0)
                 .isEmpty()) {
           throw new IOException(
-              ("no service of mirror %1$s reaches this cluster; start skerry mirror"
-                      + " run %1$s and repeat the command")
-                  .formatted(link.name()));
+              "no service of mirror %s reaches this cluster; start %s and repeat the command"
+                  .formatted(link.name(), ShellCommand.of("skerry mirror run %s", link.name())));
         }
         if (quiet.exceeds(LinkProgress.LOG_INTERVAL)) {
           quiet.restart();

@@ -11,6 +11,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SiteLocations;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
@@ -362,8 +363,8 @@ public final class MirrorPairing {
     }
     if (plan.established()) {
       throw new IOException(
-          "the other side of mirror %1$s does not exist; first run: skerry mirror delete %1$s"
-              .formatted(plan.name()));
+          "the other side of mirror %s does not exist; first run: %s"
+              .formatted(plan.name(), ShellCommand.of("skerry mirror delete %s", plan.name())));
     }
     deleteRows(remote);
     try {

@@ -6,6 +6,7 @@ import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Request.Kind;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorRecoveryPoint;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.Side;
 import java.time.Instant;
 import java.util.Locale;
@@ -72,16 +73,18 @@ final class MirrorPlanner {
     String keep =
         rows.on(source).promoted()
             ? "delete the link at both sides and merge them with a two-way link"
-            : ("run skerry mirror failover %1$s at %2$s, and then skerry mirror failback %1$s"
-                    + " at both sites")
-                .formatted(rows.local().name(), rows.site(source.other()));
-    return ("%s was restored or rolled back, and its replica %s may have newer data. To keep"
-            + " that data, %s; to discard it, run skerry mirror failover --force %s at %s")
+            : "run %s at %s, and then %s at both sites"
+                .formatted(
+                    ShellCommand.of("skerry mirror failover %s", rows.local().name()),
+                    rows.site(source.other()),
+                    ShellCommand.of("skerry mirror failback %s", rows.local().name()));
+    return ("%s was restored or rolled back, and its replica %s may have newer data. To"
+            + " keep that data, %s; to discard it, run %s at %s")
         .formatted(
             rows.name(source),
             rows.name(source.other()),
             keep,
-            rows.local().name(),
+            ShellCommand.of("skerry mirror failover --force %s", rows.local().name()),
             rows.site(source));
   }
 
@@ -93,9 +96,9 @@ final class MirrorPlanner {
     Optional<Side> promoting = rows.find(Role.PROMOTING);
     if (promoting.isPresent()) {
       return blocked(
-          ("a failover to %s is in progress; if it was interrupted, repeat"
-                  + " skerry mirror failover %s there")
-              .formatted(rows.name(promoting.get()), name));
+          "a failover to %s is in progress; if it was interrupted, repeat %s there"
+              .formatted(
+                  rows.name(promoting.get()), ShellCommand.of("skerry mirror failover %s", name)));
     }
     return rows.find(row -> !row.settings().equals(rows.settings()))
         .map(side -> update(side, rows.on(side).withSettings(rows.settings()), ""))
@@ -110,7 +113,9 @@ final class MirrorPlanner {
   private Step withPeer(Side peer) {
     return rows.on(peer.other()).role() == Role.PEER
         ? steady(Action.TWO_WAY, peer)
-        : blocked("only one side of the link is two-way; run skerry mirror delete " + name);
+        : blocked(
+            "only one side of the link is two-way; run "
+                + ShellCommand.of("skerry mirror delete %s", name));
   }
 
   private Step withPrimary(Side primary) {
@@ -154,8 +159,11 @@ final class MirrorPlanner {
     } else if (asked.isEmpty() || rows.find(Requests::handsOver).isPresent()) {
       return blocked(
           problem
-              + "run skerry mirror failback %s at both %s and %s"
-                  .formatted(name, rows.site(primary), rows.site(old)));
+              + "run %s at both %s and %s"
+                  .formatted(
+                      ShellCommand.of("skerry mirror failback %s", name),
+                      rows.site(primary),
+                      rows.site(old)));
     } else if (rows.settings().paused()) {
       return blocked(pausedMessage(name));
     } else if (missing.isEmpty()) {
@@ -169,7 +177,8 @@ final class MirrorPlanner {
   }
 
   private String failbackAt(Side side) {
-    return "run at %s: skerry mirror failback %s".formatted(rows.site(side), name);
+    return "run at %s: %s"
+        .formatted(rows.site(side), ShellCommand.of("skerry mirror failback %s", name));
   }
 
   private Step mirroring(Side primary) {
@@ -245,21 +254,21 @@ final class MirrorPlanner {
   }
 
   static String pausedMessage(String name) {
-    return "the link is paused; run skerry mirror resume " + name;
+    return "the link is paused; run " + ShellCommand.of("skerry mirror resume %s", name);
   }
 
   private Step splitBrain() {
     return blocked(
-        "both sides were promoted, accept writes and may diverge; run skerry mirror delete "
-            + name
+        "both sides were promoted, accept writes and may diverge; run "
+            + ShellCommand.of("skerry mirror delete %s", name)
             + ", which keeps all files, and then create a two-way link to merge them");
   }
 
   private Step noPrimary() {
     Side newer = timeOf(rows.remote()).isAfter(timeOf(rows.local())) ? Side.REMOTE : Side.LOCAL;
     return blocked(
-        "neither side is writable; run skerry mirror failover "
-            + name
+        "neither side is writable; run "
+            + ShellCommand.of("skerry mirror failover %s", name)
             + " at the cluster that should be the primary"
             + (timeOf(rows.remote()).equals(timeOf(rows.local()))
                 ? ""

@@ -12,6 +12,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -62,7 +63,9 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
   private static SkerryException explain(MirrorToken token, SkerryException e) {
     String advice;
     if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
-      advice = "create another at that cluster: skerry mirror token " + token.account().namespace();
+      advice =
+          "create another at that cluster: "
+              + ShellCommand.of("skerry mirror token %s", token.account().namespace());
     } else if (isLoopback(token.joinToken().servers())) {
       advice =
           "that cluster accepts connections only from its own machine, so run this command there or"

@@ -11,6 +11,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,11 +107,15 @@ record PairingPlan(
   static void requireLost(MirrorLink link) throws IOException {
     if (!link.role().isWritable()) {
       throw new IOException(
-          "only a primary can replace its partner; see: skerry mirror status " + link.name());
+          "only a primary can replace its partner; see: "
+              + ShellCommand.of("skerry mirror status %s", link.name()));
     } else if (ChangePreview.reachesPartner(link)) {
       throw new IOException(
-          "mirror %1$s still reaches %2$s; to end it anyway, run: skerry mirror delete %1$s"
-              .formatted(link.name(), link.peer().siteName()));
+          "mirror %s still reaches %s; to end it anyway, run: %s"
+              .formatted(
+                  link.name(),
+                  link.peer().siteName(),
+                  ShellCommand.of("skerry mirror delete %s", link.name())));
     }
   }
 
@@ -158,8 +163,8 @@ record PairingPlan(
       throw new IOException(
           "first complete the failover to /"
               + link.namespace()
-              + ": skerry mirror failover "
-              + link.name());
+              + ": "
+              + ShellCommand.of("skerry mirror failover %s", link.name()));
     }
   }
 

@@ -5,6 +5,7 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -97,9 +98,9 @@ public final class SiteOperations {
     String site = links.getFirst().peer().siteName();
     return promoted.isEmpty() || promoted.size() == links.size()
         ? "several clusters are named " + site + "; name each link instead"
-        : ("some links still lead to the former %s; run skerry mirror token %s at the new one, and"
-                + " skerry mirror create --all --replace here")
-            .formatted(site, String.join(" ", promoted));
+        : ("some links still lead to the former %s; run %s at the new one, and skerry"
+                + " mirror create --all --replace here")
+            .formatted(site, ShellCommand.of("skerry mirror token %s", promoted));
   }
 
   /// Changes links in parallel, and returns an outcome for each, in order.

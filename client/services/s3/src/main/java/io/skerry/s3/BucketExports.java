@@ -7,6 +7,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 
 /// Publishes existing directories as buckets, with a user's own permissions. An export is a
@@ -76,7 +77,8 @@ public final class BucketExports {
       throw SkerryException.of(
           ErrorCode.IS_A_DIRECTORY,
           bucket,
-          "not an export; to delete this bucket and its files, run: skerry rm -r " + link);
+          "not an export; to delete this bucket and its files, run: "
+              + ShellCommand.of("skerry rm -r %s", link));
     }
     files.delete(link);
     return entry;

@@ -16,6 +16,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -193,8 +194,8 @@ public final class AccountUpdate {
     User user = user().orElseThrow();
     if (!created && isAdministrator(state, user)) {
       notices.add(
-          "was revoked there, but is an administrator here; run: skerry user revoke "
-              + user.name());
+          "was revoked there, but is an administrator here; run: "
+              + ShellCommand.of("skerry user revoke %s", user.name()));
     } else if (!created) {
       var _ = RevokeUser.revoke(state, user, command.nowMillis());
       index.reload(state, user.uid(), user.name());
@@ -220,8 +221,11 @@ public final class AccountUpdate {
           && !created
           && (isAdministrator(state, user) || (member && home && isHomeGroup(gid)))) {
         notices.add(
-            "was %s group %s there, but not here; to confirm it, run: skerry user groups %s"
-                .formatted(member ? "added to" : "removed from", group.get().name(), user.name()));
+            "was %s group %s there, but not here; to confirm it, run: %s"
+                .formatted(
+                    member ? "added to" : "removed from",
+                    group.get().name(),
+                    ShellCommand.of("skerry user groups %s", user.name())));
         // A refused addition is undone at the partner; a refused removal stays in effect there.
         if (member) {
           counters.put(gid, sent.getValue() + 1);

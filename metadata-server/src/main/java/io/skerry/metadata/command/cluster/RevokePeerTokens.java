@@ -11,6 +11,7 @@ import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 
 /// Revokes the unused join tokens of a registered metadata server. Its certificates can be
@@ -30,9 +31,9 @@ public record RevokePeerTokens(String name) implements ClientCommand {
             .toList();
     if (unused.isEmpty()) {
       throw notPermitted(
-          ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s"
-                  + " and join a new server")
-              .formatted(name, name));
+          ("%s is a metadata server, whose certificate cannot be revoked; run %s and"
+                  + " join a new server")
+              .formatted(name, ShellCommand.of("skerry node remove %s", name)));
     }
     unused.forEach(token -> state.delete(token.key()));
     return Outcome.done();

@@ -18,6 +18,7 @@ import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
@@ -80,9 +81,11 @@ public record StartNodeMaintenance(int node, Duration duration, long nowMillis)
           && Placement.candidates(remaining, policy, List.of()).isEmpty()
           && !Placement.candidates(map, policy, List.of()).isEmpty()) {
         throw notPermitted(
-            ("Without node %s, namespace %s could not be written; first run: skerry namespace set"
-                    + " %s async-sites=none")
-                .formatted(stopping.name(), namespace.name(), namespace.name()));
+            "Without node %s, namespace %s could not be written; first run: %s"
+                .formatted(
+                    stopping.name(),
+                    namespace.name(),
+                    ShellCommand.of("skerry namespace set %s async-sites=none", namespace.name())));
       }
     }
   }

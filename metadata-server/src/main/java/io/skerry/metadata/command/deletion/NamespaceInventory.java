@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +56,9 @@ public record NamespaceInventory(
   private static List<String> findObstacles(List<Mirror> links, List<Snapshot> snapshots) {
     List<String> found = new ArrayList<>();
     for (Mirror link : links) {
-      found.add("it has a mirror link; first run: skerry mirror delete " + link.name());
+      found.add(
+          "it has a mirror link; first run: "
+              + ShellCommand.of("skerry mirror delete %s", link.name()));
     }
     snapshots.stream()
         .filter(Snapshot::isLocked)

@@ -16,6 +16,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ProviderSettings;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,13 +103,19 @@ public record AdoptAccounts(
     String issuer = imported.person().issuer();
     if (provider.filter(it -> it.settings().issuer().equals(issuer)).isEmpty()) {
       throw RejectedException.notPermitted(
-          "%1$s signs in through %2$s; first run skerry sso configure, or skerry sso unlink %1$s"
-              .formatted(imported.user(), issuer));
+          "%s signs in through %s; first run skerry sso configure, or %s"
+              .formatted(
+                  imported.user(),
+                  issuer,
+                  ShellCommand.of("skerry sso unlink %s", imported.user())));
     }
     if (known.filter(it -> !it.user().equals(imported.user())).isPresent()) {
       throw RejectedException.notPermitted(
-          "The person behind %1$s has another account here; first run: skerry sso link %1$s %2$s"
-              .formatted(imported.user(), imported.person().subject()));
+          "The person behind %s has another account here; first run: %s"
+              .formatted(
+                  imported.user(),
+                  ShellCommand.of(
+                      "skerry sso link %s %s", imported.user(), imported.person().subject())));
     }
   }
 }

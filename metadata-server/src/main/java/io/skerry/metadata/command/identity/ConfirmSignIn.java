@@ -17,6 +17,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
@@ -53,14 +54,13 @@ public record ConfirmSignIn(
     ProviderAccount account = known.isPresent() ? known.get() : create(state, provider);
     if (account.user().isEmpty()) {
       throw notPermitted(
-          "Your account was deleted; an administrator can create a user and run: skerry sso link"
-              + " USER "
-              + person.subject());
+          "Your account was deleted; an administrator can create a user and run: "
+              + ShellCommand.of("skerry sso link USER %s", person.subject()));
     }
     if (account.standing() == ProviderAccount.Standing.BLOCKED) {
       throw notPermitted(
-          "Your account was revoked; an administrator can allow it again with: skerry sso link "
-              + account.user());
+          "Your account was revoked; an administrator can allow it again with: "
+              + ShellCommand.of("skerry sso link %s", account.user()));
     }
     String token = (lease.refreshToken().isEmpty() ? account.lease() : lease).refreshToken();
     ProviderAccounts.confirm(

@@ -16,8 +16,10 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.TokenScope.Privilege;
+import java.util.List;
 
 /// Stores a new access token, S3 key or share link and deletes the user's expired ones. Only
 /// administrators may create them for other users. Outcome: a token's MAC secret version, or a
@@ -137,8 +139,12 @@ public record CreateCredential(Caller caller, Credential credential) implements 
     if (valid >= limit) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
-          "%s has %d %ss, which is the limit; revoke some (see skerry %s) or use a shorter TTL"
-              .formatted(credential.name(), valid, credential.kind().noun(), command));
+          "%s has %d %ss, which is the limit; revoke some (see %s) or use a shorter TTL"
+              .formatted(
+                  credential.name(),
+                  valid,
+                  credential.kind().noun(),
+                  ShellCommand.of("skerry %s", List.of(command.split(" ", -1)))));
     }
   }
 }

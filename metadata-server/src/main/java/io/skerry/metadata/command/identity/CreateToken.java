@@ -27,6 +27,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TokenScope;
 import java.util.Comparator;
 import java.util.List;
@@ -143,9 +144,8 @@ public record CreateToken(
             .toList();
     if (!RevokeUnregisteredNode.unregisteredTokens(state, others).isEmpty()) {
       throw alreadyExists(
-          ("%s already has a join token for another role; choose another name, or run"
-                  + " skerry node revoke %s")
-              .formatted(name, name));
+          "%s already has a join token for another role; choose another name, or run %s"
+              .formatted(name, ShellCommand.of("skerry node revoke %s", name)));
     }
   }
 }

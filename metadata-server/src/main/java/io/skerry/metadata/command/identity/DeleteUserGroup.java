@@ -19,6 +19,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 
 /// Deletes a user group and its grants. Files keep the gid.
@@ -55,8 +56,8 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
     for (User user : members) {
       if (user.gid() == group.gid()) {
         throw notPermitted(
-            "Group %s is a primary group; delete its user instead: skerry user delete %s"
-                .formatted(name, user.name()));
+            "Group %s is a primary group; delete its user instead: %s"
+                .formatted(name, ShellCommand.of("skerry user delete %s", user.name())));
       }
       state.put(user.withGroups(user.groups().stream().filter(gid -> gid != group.gid()).toList()));
     }

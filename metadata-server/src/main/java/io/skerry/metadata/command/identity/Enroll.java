@@ -8,6 +8,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -48,9 +49,9 @@ public record Enroll(Token token, byte[] applicant, long nowMillis) implements C
     }
     if (removed.containsKey(name)) {
       throw RejectedException.alreadyExists(
-          ("%s is already a member of the cluster, but this server has none of its data; mount its"
-                  + " volume or, if that is lost, run: skerry node remove %s --lost")
-              .formatted(name, name));
+          ("%s is already a member of the cluster, but this server has none of its data;"
+                  + " mount its volume or, if that is lost, run: %s")
+              .formatted(name, ShellCommand.of("skerry node remove %s --lost", name)));
     }
     requireNoOtherApplicant(state, name);
     return name;
@@ -62,8 +63,8 @@ public record Enroll(Token token, byte[] applicant, long nowMillis) implements C
           && other.name().equals(name)
           && other.use().filter(use -> use.matchesKey(applicant)).isEmpty()) {
         throw RejectedException.alreadyExists(
-            "Another server has a join token for %s; if it is lost, run: skerry node revoke %s"
-                .formatted(name, name));
+            "Another server has a join token for %s; if it is lost, run: %s"
+                .formatted(name, ShellCommand.of("skerry node revoke %s", name)));
       }
     }
   }

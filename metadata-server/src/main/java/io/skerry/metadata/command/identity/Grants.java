@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -35,8 +36,11 @@ final class Grants {
     for (Namespace namespace : state.scanAll(Namespace.all())) {
       if (hasOwner(state, namespace, before) && !hasOwner(state, namespace, users)) {
         throw notPermitted(
-            "/%s would have no owner; first run: skerry namespace grant %s user:NAME owner"
-                .formatted(namespace.name(), namespace.name()));
+            "/%s would have no owner; first run: %s"
+                .formatted(
+                    namespace.name(),
+                    ShellCommand.of(
+                        "skerry namespace grant %s user:NAME owner", namespace.name())));
       }
     }
   }

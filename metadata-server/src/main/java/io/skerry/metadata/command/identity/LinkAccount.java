@@ -19,6 +19,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,7 +95,8 @@ public record LinkAccount(long nowMillis, Caller caller, String name, String sub
     }
     if (linked.filter(it -> !it.subject().equals(subject)).isPresent()) {
       throw alreadyExists(
-          "%1$s is linked to another subject; first run: skerry sso unlink %1$s".formatted(name));
+          "%s is linked to another subject; first run: %s"
+              .formatted(name, ShellCommand.of("skerry sso unlink %s", name)));
     }
     return new ProviderAccount.Person(issuer, subject);
   }

@@ -13,6 +13,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,11 +47,12 @@ public final class ProviderAccounts {
               "the account %s is suspended, because it left the admission group at the identity"
                   + " provider; ask an administrator, then sign in again";
           case BLOCKED ->
-              "the account %1$s was revoked; an administrator can allow it again with: skerry sso"
-                  + " link %1$s";
+              "the account %1$s was revoked; an administrator can allow it again with: "
+                  + ShellCommand.of("skerry sso link %s", account.user());
           case NO_PROVIDER ->
               "the identity provider of the account %1$s was removed; an administrator can make it"
-                  + " a local account with: skerry sso unlink %1$s";
+                  + " a local account with: "
+                  + ShellCommand.of("skerry sso unlink %s", account.user());
         };
     return reason.isEmpty() ? Optional.empty() : Optional.of(reason.formatted(account.user()));
   }
@@ -127,9 +129,8 @@ public final class ProviderAccounts {
     if (account.filter(it -> it.standing() == ProviderAccount.Standing.BLOCKED).isPresent()) {
       throw notPermitted(
           user
-              + " signs in through the identity provider and was revoked; first run:"
-              + " skerry sso link "
-              + user);
+              + " signs in through the identity provider and was revoked; first run: "
+              + ShellCommand.of("skerry sso link %s", user));
     }
     if (account
         .filter(it -> !it.mayHave(role, state.get(IdentityProvider.singletonKey())))

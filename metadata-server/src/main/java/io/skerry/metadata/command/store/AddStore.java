@@ -17,6 +17,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,8 +74,8 @@ public record AddStore(Caller caller, ExternalStore store) implements ClientComm
       if (other.name().equals(store.name())) {
         throw new RejectedException(
             ErrorCode.ALREADY_EXISTS,
-            "store %s already exists with another definition; see: skerry store show %s"
-                .formatted(other.name(), other.name()));
+            "store %s already exists with another definition; see: %s"
+                .formatted(other.name(), ShellCommand.of("skerry store show %s", other.name())));
       }
       if (hasSameLocation(other)) {
         throw new RejectedException(

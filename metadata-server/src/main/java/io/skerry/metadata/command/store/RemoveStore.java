@@ -19,6 +19,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -60,8 +61,10 @@ public record RemoveStore(Caller caller, String name) implements ClientCommand {
     for (Namespace namespace : state.scanAll(Namespace.all())) {
       if (namespace.tiering().filter(it -> it.store() == store).isPresent()) {
         uses.add(
-            "/%s keeps data there (skerry namespace set %s store=none)"
-                .formatted(namespace.name(), namespace.name()));
+            "/%s keeps data there (%s)"
+                .formatted(
+                    namespace.name(),
+                    ShellCommand.of("skerry namespace set %s store=none", namespace.name())));
       }
     }
     if (state.counter(Counter.Kind.BACKUP_STORE, 0) == store) {

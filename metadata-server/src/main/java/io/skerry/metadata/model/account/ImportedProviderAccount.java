@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.ShellCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
@@ -36,9 +37,9 @@ public record ImportedProviderAccount(
     return standing == ProviderAccount.Standing.ADMITTED
         ? Optional.empty()
         : Optional.of(
-            ("the account %1$s is suspended at the site that it comes from; sign in again at the"
-                    + " primary site, or ask its administrator to run: skerry sso link %1$s")
-                .formatted(user));
+            ("the account %s is suspended at the site that it comes from; sign in again at"
+                    + " the primary site, or ask its administrator to run: %s")
+                .formatted(user, ShellCommand.of("skerry sso link %s", user)));
   }
 
   public static RowKey<ImportedProviderAccount> key(String user) {

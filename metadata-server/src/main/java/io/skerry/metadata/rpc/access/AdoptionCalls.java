@@ -20,6 +20,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.AdoptAccountsReply;
 import io.skerry.proto.rpc.AdoptAccountsRequest;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -120,9 +121,8 @@ final class AdoptionCalls {
       if (clusters.contains(link.config().peer().clusterId())) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
-            ("site %s is still a partner; if it is permanently lost, first run: skerry"
-                    + " mirror delete %s")
-                .formatted(site, link.name()));
+            "site %s is still a partner; if it is permanently lost, first run: %s"
+                .formatted(site, ShellCommand.of("skerry mirror delete %s", link.name())));
       }
       if (link.config().isReceiving()
           && !Collections.disjoint(namespace.roles().audience(), clusters)) {

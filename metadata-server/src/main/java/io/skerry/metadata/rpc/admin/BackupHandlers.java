@@ -52,6 +52,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SetBackupScheduleReply;
 import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.store.StoreException;
 import io.skerry.store.StoreKeys.BackupKey;
 import io.skerry.store.StoreRegistry;
@@ -236,7 +237,8 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
               + e.getMessage()
               + (e.kind() == StoreException.Kind.DENIED
                   ? ""
-                  : "; if it is lost, run: skerry store remove --force " + store.name()));
+                  : "; if it is lost, run: "
+                      + ShellCommand.of("skerry store remove --force %s", store.name())));
     }
   }
 

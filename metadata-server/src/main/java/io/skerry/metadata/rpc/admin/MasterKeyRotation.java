@@ -27,6 +27,7 @@ import io.skerry.proto.rpc.MasterKeyReply;
 import io.skerry.proto.rpc.MasterKeyServer;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.ShellCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,9 +122,10 @@ final class MasterKeyRotation {
     for (HeartbeatTracker.Voter server : servers.get()) {
       if (!server.up() || server.report().isEmpty()) {
         throw RpcException.invalid(
-            ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run:"
-                    + " skerry node remove %1$s --lost")
-                .formatted(server.name()));
+            ("metadata server %s is down and needs the new key; start it or, if it is"
+                    + " lost, run: %s")
+                .formatted(
+                    server.name(), ShellCommand.of("skerry node remove %s --lost", server.name())));
       }
       String problem = availableKeys(server).problem();
       if (!problem.isEmpty()) {

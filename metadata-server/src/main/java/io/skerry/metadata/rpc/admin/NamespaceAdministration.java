@@ -45,6 +45,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.wire.HealthMessages;
 import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
@@ -212,9 +213,9 @@ final class NamespaceAdministration {
         .filter(it -> readCounter(Counter.Kind.ERASURE_CODED_BYTES, it) > 0)
         .isPresent()) {
       throw RpcException.invalid(
-          "async-sites cannot be combined with erasure-coded data; set erasure-coding=none, then"
-              + " run: skerry namespace transcode "
-              + name);
+          "async-sites cannot be combined with erasure-coded data; set"
+              + " erasure-coding=none, then run: "
+              + ShellCommand.of("skerry namespace transcode %s", name));
     }
   }
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.auth.PeerCertificate;
 import io.skerry.transport.auth.Revocations;
 import io.skerry.transport.security.PeerIdentity;
@@ -56,9 +57,11 @@ final class RevocationCheck {
     if (Revocations.predatesRevocation(certificate.notBefore(), node.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
-          ("the certificate of %s was revoked; rejoin with a token from: skerry token create %s %s"
-                  + " --rejoin")
-              .formatted(node.name(), node.role().label(), node.name()));
+          "the certificate of %s was revoked; rejoin with a token from: %s"
+              .formatted(
+                  node.name(),
+                  ShellCommand.of(
+                      "skerry token create %s %s --rejoin", node.role().label(), node.name())));
     }
     return Optional.empty();
   }
@@ -70,10 +73,10 @@ final class RevocationCheck {
           ErrorCode.UNAUTHENTICATED,
           "the certificate of "
               + user.name()
-              + " was revoked; ask an administrator for a new token: skerry token create "
-              + certificate.identity().orElseThrow().role().label()
-              + ' '
-              + user.name());
+              + " was revoked; ask an administrator for a new token: "
+              + ShellCommand.of(
+                  "skerry token create %s %s",
+                  certificate.identity().orElseThrow().role().label(), user.name()));
     }
     return checkCredential(rows, certificate);
   }
@@ -101,9 +104,10 @@ final class RevocationCheck {
   static RpcException unknownDevice(PeerIdentity identity) {
     return new RpcException(
         ErrorCode.UNAUTHENTICATED,
-        ("this device was revoked, or joined after the backup from which the cluster was restored;"
-                + " ask an administrator for a new token: skerry token create %s %s")
-            .formatted(identity.role().label(), identity.name()));
+        "this device was revoked, or joined after the backup from which the cluster"
+            + " was restored; ask an administrator for a new token: "
+            + ShellCommand.of(
+                "skerry token create %s %s", identity.role().label(), identity.name()));
   }
 
   static RpcException unknownAccount(PeerIdentity identity) {

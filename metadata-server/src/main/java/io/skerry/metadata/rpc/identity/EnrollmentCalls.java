@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Sha256;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import java.io.IOException;
@@ -98,7 +99,8 @@ public final class EnrollmentCalls {
       }
       Path file = secrets.get().resolve(role.label());
       if (SecretFilePermissions.isAccessibleToOthers(file)) {
-        throw new IOException(file + " is accessible to other users; run: chmod 600 " + file);
+        throw new IOException(
+            file + " is accessible to other users; run: " + ShellCommand.of("chmod 600 %s", file));
       }
       return Optional.of(EnrollmentSecret.read(secrets.get(), role));
     } catch (IOException e) {

@@ -34,6 +34,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceLocation;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Sha256;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedCredential;
@@ -207,8 +208,8 @@ public final class JoinHandlers implements BindableService {
             .filter(row -> row.use().filter(use -> !use.matchesKey(keyHash)).isPresent())
             .map(row ->
                 "the token has already been used; if you did not use it, it may have been"
-                    + " stolen, so before creating a new one run: skerry node revoke "
-                    + row.name())
+                    + " stolen, so before creating a new one run: "
+                    + ShellCommand.of("skerry node revoke %s", row.name()))
             .orElse("the token is unknown, already used or expired");
     return new RpcException(ErrorCode.TOKEN_REFUSED, reason);
   }

@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.CheckAccountChangeRequest;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Peer;
 import io.skerry.proto.types.PosixId;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +73,8 @@ final class MirrorWarnings {
             target.role().isUser()
                 && target.terms().scope().covers(it.namespace().name())
                 && target.origin().covers(it.namespace().id()))
-        .map(peer -> notCarried(peer) + "skerry " + command + " revoke " + target.id())
+        .map(peer ->
+            notCarried(peer) + ShellCommand.of("skerry %s revoke %s", words(command), target.id()))
         .toList();
   }
 
@@ -97,12 +99,13 @@ final class MirrorWarnings {
         .map(peer ->
             ("this cluster is a replica of site %s, which does not learn of new users and"
                     + " credentials; for access there, run at %s instead, with the same"
-                    + " options: skerry %s %s%s")
+                    + " options: %s%s")
                 .formatted(
                     peer.siteName(),
                     peer.siteName(),
-                    command,
-                    user(name).map(it -> it.origin().name()).orElse(name),
+                    ShellCommand.of(
+                        "skerry %s %s",
+                        words(command), user(name).map(it -> it.origin().name()).orElse(name)),
                     user(name).map(it -> ambiguity(peer, it)).orElse("")))
         .toList();
   }
@@ -131,10 +134,7 @@ final class MirrorWarnings {
                 .flatMap(it -> group(it).stream())
                 .anyMatch(it -> it.hasHome(peer.clusterId())),
         (peer, user) ->
-            "user groups "
-                + user
-                + " "
-                + list(namesAt(peer, after))
+            ShellCommand.of("skerry user groups %s %s", user, list(namesAt(peer, after)))
                 + (rows.importedProviderAccount(name).isPresent()
                         && user(name).filter(it -> it.hasHome(peer.clusterId())).isPresent()
                     ? " (omit the groups that the identity provider grants)"
@@ -149,14 +149,22 @@ final class MirrorWarnings {
         _ -> !before.equals(after),
         _ -> !AccountUpdate.covers(before, after),
         (_, user) ->
-            "user impersonate "
-                + user
-                + " "
-                + list(after.stream().map(MirrorWarnings::format).toList()));
+            ShellCommand.of(
+                    "skerry user impersonate %s %s",
+                    user, list(after.stream().map(MirrorWarnings::format).toList()))
+                .toString());
   }
 
   private List<String> removal(Optional<LinkedAccount> account, String command) {
-    return repetition(account, _ -> true, _ -> false, (_, name) -> command + " " + name);
+    return repetition(
+        account,
+        _ -> true,
+        _ -> false,
+        (_, name) -> ShellCommand.of("skerry %s %s", words(command), name).toString());
+  }
+
+  private static List<String> words(String command) {
+    return List.of(command.split(" ", -1));
   }
 
   /// Names the partners at which a change to an existing account must be repeated.
@@ -176,8 +184,7 @@ final class MirrorWarnings {
     List<String> warnings = new ArrayList<>();
     for (Peer peer :
         peers(_ -> true).filter(it -> isShared(account, it)).filter(concerns).toList()) {
-      String advice =
-          "skerry " + command.apply(peer, account.origin().name()) + ambiguity(peer, account);
+      String advice = command.apply(peer, account.origin().name()) + ambiguity(peer, account);
       if (account.hasHome(peer.clusterId()) && widens.test(peer)) {
         warnings.add(
             ("site %s is the account's home, and undoes this change unless it is made there too;"
@@ -224,9 +231,11 @@ final class MirrorWarnings {
   private static String ambiguity(Peer peer, LinkedAccount account) {
     return account.hasHome(peer.clusterId()) || !isShared(account, peer)
         ? ""
-        : " (if %s has its own %s, see the name in: skerry %s list)"
+        : " (if %s has its own %s, see the name in: %s)"
             .formatted(
-                peer.siteName(), account.origin().name(), account.isGroup() ? "group" : "user");
+                peer.siteName(),
+                account.origin().name(),
+                account.isGroup() ? "skerry group list" : "skerry user list");
   }
 
   /// Returns the names at a partner of those groups that it knows.

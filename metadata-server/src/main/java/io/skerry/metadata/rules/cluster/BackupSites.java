@@ -9,6 +9,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,11 @@ public final class BackupSites {
     for (Namespace namespace : root.scanAll(Namespace.all())) {
       if (!store.mayHold(namespace)) {
         throw notPermitted(
-            "%s; use a store at such a site, or allow this one: skerry namespace set %s store=%s"
-                .formatted(conflict(namespace, store), namespace.name(), store.name()));
+            "%s; use a store at such a site, or allow this one: %s"
+                .formatted(
+                    conflict(namespace, store),
+                    ShellCommand.of(
+                        "skerry namespace set %s store=%s", namespace.name(), store.name())));
       }
     }
   }

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 
 /// Rules for dedicated data groups and custom voter sets (ADR 0005).
@@ -71,8 +72,11 @@ public final class MetadataGroups {
     for (Namespace namespace : state.scanAll(Namespace.all())) {
       if (of(state, namespace).voters().contains(server)) {
         throw notPermitted(
-            "%s is a voter of /%s; replace it first: skerry namespace set %s voters=..."
-                .formatted(server, namespace.name(), namespace.name()));
+            "%s is a voter of /%s; replace it first: %s"
+                .formatted(
+                    server,
+                    namespace.name(),
+                    ShellCommand.of("skerry namespace set %s voters=...", namespace.name())));
       }
     }
   }

@@ -9,10 +9,11 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.ShellWord;
+import io.skerry.proto.types.ShellCommand;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Builds PERMISSION_DENIED errors that name the role, mode or ACL entry responsible and the
 /// command that would grant access. They show only paths that the caller can reach.
@@ -24,7 +25,7 @@ public final class Denials {
   private Denials() {}
 
   /// The reason for a denial, and the command that removes it, in which `%s` stands for the path.
-  private record Cause(String reason, String command) {}
+  private record Cause(String reason, Function<String, ShellCommand> command) {}
 
   static RejectedException denied(String explanation) {
     return new RejectedException(ErrorCode.PERMISSION_DENIED, explanation);
@@ -73,24 +74,25 @@ public final class Denials {
     Cause cause =
         cause(caller, inode, Acls.entries(state, inode.namespace(), inode.extras().acl()), bits);
     return denied(
-        "%s needs %s on %s, but %s; its owner, %s, can run: skerry %s"
+        "%s needs %s on %s, but %s; its owner, %s, can run: %s"
             .formatted(
                 caller.names().user(caller.uid()),
                 symbols(bits),
                 shown.orElse(inode.isDirectory() ? "a directory" : "the file"),
                 cause.reason(),
                 caller.names().user(inode.ownership().uid()),
-                cause
-                    .command()
-                    .replace(
-                        "%s",
-                        shown.map(it -> ShellWord.quote(advisedPath(cause, it))).orElse("PATH"))));
+                cause.command().apply(shown.orElse("PATH"))));
+  }
+
+  private static ShellCommand share(String path, String user, boolean write) {
+    return write
+        ? ShellCommand.of("skerry share add %s %s --write", path, user)
+        : ShellCommand.of("skerry share add %s %s --read", path, user);
   }
 
   /// Never suggests sharing a whole home directory.
-  private static String advisedPath(Cause cause, String path) {
-    boolean home = path.matches("/" + HomeNamespace.NAME + "/[^/]+");
-    return home && cause.command().startsWith("share ") ? path + "/FOLDER" : path;
+  private static String advisedPath(String path) {
+    return path.matches("/" + HomeNamespace.NAME + "/[^/]+") ? path + "/FOLDER" : path;
   }
 
   private static Cause cause(Caller caller, Inode inode, List<Acl.Entry> acl, int bits) {
@@ -98,14 +100,17 @@ public final class Denials {
     int mode = ownership.mode();
     String letters = symbols(bits).replace("-", "");
     if (caller.uid() == ownership.uid()) {
-      return new Cause(modeGives(mode, "the owner", mode >> 6), "chmod u+" + letters + " %s");
+      return new Cause(
+          modeGives(mode, "the owner", mode >> 6),
+          path -> ShellCommand.of("skerry chmod u+%s %s", letters, path));
     }
     String user = caller.names().of(Share.Grantee.user(caller.uid()));
     int wanted = bits | Permissions.READ | (inode.isDirectory() ? Permissions.EXECUTE : 0);
-    String setfacl = "setfacl -m " + user + ":" + symbols(wanted) + " %s";
-    String grant =
+    Function<String, ShellCommand> setfacl =
+        path -> ShellCommand.of("skerry setfacl -m %s:%s %s", user, symbols(wanted), path);
+    Function<String, ShellCommand> grant =
         inode.isDirectory()
-            ? "share add %s " + user + option((bits & Permissions.WRITE) != 0)
+            ? path -> share(advisedPath(path), user, (bits & Permissions.WRITE) != 0)
             : setfacl;
     Optional<Acl.Entry> decisive = decisiveEntry(caller, ownership, acl, bits);
     if (decisive.isEmpty()) {
@@ -124,7 +129,7 @@ public final class Denials {
         ? new Cause(
             "the ACL entry mask::%s (mode %04o) limits %s"
                 .formatted(symbols(mode >> 3), mode, text),
-            "chmod g+" + letters + " %s")
+            path -> ShellCommand.of("skerry chmod g+%s %s", letters, path))
         : new Cause(
             "the ACL entry " + text + " applies", entry.permissions() == 0 ? setfacl : grant);
   }
@@ -160,7 +165,7 @@ public final class Denials {
         caller,
         namespace,
         needed,
-        "namespace grant %s %s %s".formatted(ShellWord.quote(namespace.name()), user, needed));
+        ShellCommand.of("skerry namespace grant %s %s %s", namespace.name(), user, needed));
   }
 
   /// Explains that neither the namespace role nor a share allows reading or writing at a target.
@@ -186,21 +191,17 @@ public final class Denials {
             + namespace.name()
             + "/"
             + String.join("/", names.size() > 1 ? names.subList(0, names.size() - 1) : names);
-    String directory =
-        names.isEmpty() || path.length() > MAX_PATH_LENGTH ? "DIRECTORY" : ShellWord.quote(path);
+    String directory = names.isEmpty() || path.length() > MAX_PATH_LENGTH ? "DIRECTORY" : path;
     String user = caller.names().of(Share.Grantee.user(caller.uid()));
     return ofRole(
-        caller,
-        namespace,
-        needed,
-        "share add " + directory + " " + user + option(needed != NamespaceRole.READER));
+        caller, namespace, needed, share(directory, user, needed != NamespaceRole.READER));
   }
 
   private static RejectedException ofRole(
-      Caller caller, Namespace namespace, NamespaceRole needed, String command) {
+      Caller caller, Namespace namespace, NamespaceRole needed, ShellCommand command) {
     return denied(
         ("the %s role in /%s is required, but %s has the role %s%s; the namespace's owner,"
-                + " %s, can run: skerry %s")
+                + " %s, can run: %s")
             .formatted(
                 needed,
                 namespace.name(),
@@ -209,10 +210,6 @@ public final class Denials {
                 caller.grants().hasShares() ? " and no share that allows this here" : "",
                 caller.names().user(namespace.uid()),
                 command));
-  }
-
-  private static String option(boolean write) {
-    return write ? " --write" : " --read";
   }
 
   private static String symbols(int bits) {

@@ -20,6 +20,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,12 +74,12 @@ public final class RevocationRecorder {
               !(signOut && row instanceof Credential it && it.kind() == CredentialKind.SESSION))
           .ifPresent(row -> recorder.compare(row, state.get(key).orElse(null)));
       if (key.table() == Table.MASTER_KEY) {
-        recorder.add("skerry key rotate --master");
+        recorder.add("skerry key rotate --master", "");
       } else if (state.get(key).orElse(null) instanceof Secret secret
           && secret.kind() == Secret.Kind.MAC
           && secret.version() > 1
           && state.before(key).isEmpty()) {
-        recorder.add(ROTATE_MAC);
+        recorder.add(ROTATE_MAC, "");
       }
     }
   }
@@ -89,8 +90,8 @@ public final class RevocationRecorder {
     return "<directory with inode %s in /%s>".formatted(share.directory(), namespace.name());
   }
 
-  private void add(String remedy) {
-    add(remedy, "");
+  private void add(ShellCommand command) {
+    add(command.toString(), "");
   }
 
   private void add(String command, String setting) {
@@ -107,25 +108,30 @@ public final class RevocationRecorder {
   }
 
   /// Adds a command whose last argument replaces that of an earlier one.
-  private void assign(String setting, Object value) {
-    add("skerry " + setting + ' ' + value, setting);
+  private void assign(ShellCommand setting, Object value) {
+    add(ShellCommand.of("skerry %s %s", setting, value).toString(), setting.toString());
   }
 
   private void compare(Row before, @Nullable Row after) {
     switch (before) {
       case User user when after instanceof User changed -> compareUsers(user, changed);
-      case User user when !user.isMirror() -> add("skerry user delete " + user.name());
+      case User user when !user.isMirror() ->
+          add(ShellCommand.of("skerry user delete %s", user.name()));
       case UserGroup group when after == null && !isDeletedUser(group.name()) ->
-          add("skerry group delete " + group.name());
+          add(ShellCommand.of("skerry group delete %s", group.name()));
       case Namespace old when after instanceof Namespace changed -> compareNamespaces(old, changed);
-      case Namespace old -> add("skerry namespace delete " + old.name() + " --recursive");
+      case Namespace old ->
+          add(ShellCommand.of("skerry namespace delete %s --recursive", old.name()));
       case Node node
           when after instanceof Node changed
               && changed.revokedAtMillis() > node.revokedAtMillis() ->
-          add("skerry node revoke " + node.name());
+          add(ShellCommand.of("skerry node revoke %s", node.name()));
       case Credential credential when after == null && isRevokedDirectly(credential) ->
-          add("skerry " + commandOf(credential.kind()) + " revoke " + credential.id());
-      case IdentityProvider _ when after == null -> add("skerry sso remove");
+          add(
+              ShellCommand.of(
+                  "skerry %s revoke %s",
+                  List.of(commandOf(credential.kind()).split(" ", -1)), credential.id()));
+      case IdentityProvider _ when after == null -> add(ShellCommand.of("skerry sso remove"));
       default -> {}
     }
   }
@@ -159,18 +165,21 @@ public final class RevocationRecorder {
   private void compareUsers(User before, User after) {
     String name = after.name();
     if (after.revokedAtMillis() > before.revokedAtMillis()) {
-      add(after.isMirror() ? "skerry mirror revoke mirror/" + name : "skerry user revoke " + name);
+      add(
+          after.isMirror()
+              ? ShellCommand.of("skerry mirror revoke mirror/%s", name)
+              : ShellCommand.of("skerry user revoke %s", name));
     }
     // The deletion of a group also removes its members.
     if (before.groups().stream()
         .anyMatch(gid -> !after.groups().contains(gid) && groupName(gid).isPresent())) {
       assign(
-          "user groups " + name,
+          ShellCommand.of("user groups %s", name),
           list(after.groups().stream().flatMap(gid -> groupName(gid).stream())));
     }
     if (!new LinkedHashSet<>(after.impersonatedUids()).containsAll(before.impersonatedUids())) {
       Stream<String> ranges = after.impersonatedUids().stream().map(RevocationRecorder::format);
-      assign("user impersonate " + name, list(ranges));
+      assign(ShellCommand.of("user impersonate %s", name), list(ranges));
     }
   }
 
@@ -186,21 +195,21 @@ public final class RevocationRecorder {
   private void compareNamespaces(Namespace before, Namespace after) {
     String name = after.name();
     if (after.isErased() && !before.isErased()) {
-      add("skerry key erase /%s --confirm %s".formatted(name, name));
+      add(ShellCommand.of("skerry key erase /%s --confirm %s", name, name));
     } else if (after.keyVersion() > before.keyVersion()) {
-      add("skerry key rotate /" + name);
+      add(ShellCommand.of("skerry key rotate /%s", name));
     }
     Roles old = before.roles();
     Roles roles = after.roles();
     if (!roles.defaultRole().includes(old.defaultRole())) {
-      assign("namespace grant " + name + " everybody", roles.defaultRole());
+      assign(ShellCommand.of("namespace grant %s everybody", name), roles.defaultRole());
     }
     old.users()
         .forEach((uid, role) -> compareRoles(name, Share.Grantee.user(uid), role, roles.users()));
     old.groups()
         .forEach((gid, role) -> compareRoles(name, Share.Grantee.group(gid), role, roles.groups()));
     if (old.linksAllowed() && !roles.linksAllowed()) {
-      add("skerry namespace set %s links=forbidden".formatted(name));
+      add(ShellCommand.of("skerry namespace set %s links=forbidden", name));
     }
     old.shares().forEach(share -> compareShares(share, after));
   }
@@ -213,11 +222,19 @@ public final class RevocationRecorder {
             .map(Share::role)
             .orElse(NamespaceRole.NONE);
     if (!role.includes(old.role())) {
-      String command =
-          role == NamespaceRole.NONE ? "skerry share remove %s" : "skerry share add %s --read";
+      String path = pathPlaceholder(namespace, old);
       granteeName(old.grantee())
-          .map(grantee -> pathPlaceholder(namespace, old) + ' ' + grantee)
-          .ifPresent(share -> add(command.formatted(share), share));
+          .ifPresent(grantee -> {
+            ShellCommand command =
+                role == NamespaceRole.NONE
+                    ? ShellCommand.of("skerry share remove %s %s", path, grantee)
+                    : ShellCommand.of("skerry share add %s %s --read", path, grantee);
+            // The stored command has the bare placeholder, which a report replaces with the quoted
+            // path.
+            add(
+                command.toString().replace(ShellCommand.of("%s", path).toString(), path),
+                path + ' ' + grantee);
+          });
     }
   }
 
@@ -228,7 +245,8 @@ public final class RevocationRecorder {
       Map<Integer, NamespaceRole> roles) {
     NamespaceRole role = roles.getOrDefault(grantee.id(), NamespaceRole.NONE);
     if (!role.includes(old)) {
-      granteeName(grantee).ifPresent(it -> assign("namespace grant " + namespace + ' ' + it, role));
+      granteeName(grantee)
+          .ifPresent(it -> assign(ShellCommand.of("namespace grant %s %s", namespace, it), role));
     }
   }
 

@@ -5,6 +5,7 @@ import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Release;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -52,7 +53,7 @@ public final class Daemon {
   public static void run(Role role, String[] arguments, Starter starter)
       throws InterruptedException {
     if (arguments.length != 2 || !arguments[0].equals("--config")) {
-      halt(2, "usage: skerry server " + role.label() + " --config FILE");
+      halt(2, "usage: " + ShellCommand.of("skerry server %s --config FILE", role.label()));
     }
     prepareProcess();
     LOG.atInfo()

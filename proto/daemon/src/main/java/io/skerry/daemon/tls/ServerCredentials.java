@@ -7,6 +7,7 @@ import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -140,7 +141,10 @@ public final class ServerCredentials {
         throw new StartRefusedException(
             RefusalCode.KEY_FILE_EXPOSED,
             Subject.localPath(file),
-            "key " + file + " is accessible to other users; run: chmod 600 " + file);
+            "key "
+                + file
+                + " is accessible to other users; run: "
+                + ShellCommand.of("chmod 600 %s", file));
       }
     } catch (IOException e) {
       throw new StartRefusedException(

@@ -7,6 +7,7 @@ import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout.Description;
 import io.skerry.provision.local.LocalNode;
@@ -72,7 +73,8 @@ public final class DevStart extends Subcommand {
     new StatusText(cluster).print(terminal());
     printLine("");
     if (directory.value().isPresent()) {
-      printLine("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
+      printLine(
+          "To use this cluster: " + ShellCommand.export("SKERRY_DIR", cluster.layout().dir()));
     }
     printLine("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(context().command()));
     if (s3) {

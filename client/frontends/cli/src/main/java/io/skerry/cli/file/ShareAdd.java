@@ -7,6 +7,7 @@ import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,9 +67,11 @@ public final class ShareAdd extends ShareChange {
     if (update.restricted() + update.unreadable() > 0) {
       terminal()
           .error(
-              "%s has less access to %s whose owners restrict them; see: skerry getfacl -R %s"
+              "%s has less access to %s whose owners restrict them; see: %s"
                   .formatted(
-                      grantee, entries(Math.max(update.restricted(), update.unreadable())), path));
+                      grantee,
+                      entries(Math.max(update.restricted(), update.unreadable())),
+                      ShellCommand.of("skerry getfacl -R %s", path)));
     }
     warnIfPublic(result);
   }

@@ -7,6 +7,7 @@ import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -82,9 +83,11 @@ abstract class ShareChange extends PathCommand {
     if (result.openToEverybody()) {
       terminal()
           .error(
-              ("every user has a role in /%s and may enter %s; to admit only members, run:"
-                      + " skerry setfacl -m other::--- %2$s")
-                  .formatted(RemotePath.parse(result.path()).names().getFirst(), result.path()));
+              "every user has a role in /%s and may enter %s; to admit only members, run: %s"
+                  .formatted(
+                      RemotePath.parse(result.path()).names().getFirst(),
+                      result.path(),
+                      ShellCommand.of("skerry setfacl -m other::--- %s", result.path())));
     }
   }
 

@@ -10,6 +10,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.LinkStatus;
 import io.skerry.client.NewLink;
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -75,13 +76,12 @@ public final class ShareLink extends Subcommand {
         terminal().line(created.url());
         terminal()
             .note(
-                ("anybody with this URL%s can read %s until %s; to end that, run:"
-                        + " skerry share revoke %s")
+                "anybody with this URL%s can read %s until %s; to end that, run: %s"
                     .formatted(
                         password ? " and the password" : "",
                         link.path(),
                         link.expires().truncatedTo(ChronoUnit.SECONDS),
-                        link.id()));
+                        ShellCommand.of("skerry share revoke %s", link.id())));
       }
       return ExitCode.DONE;
     }

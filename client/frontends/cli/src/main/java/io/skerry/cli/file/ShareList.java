@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Table;
 import io.skerry.client.ShareStatus;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -59,8 +60,10 @@ public final class ShareList extends Subcommand {
       if (links > 0) {
         terminal()
             .note(
-                "%s access to people without an account; see: skerry share links %s"
-                    .formatted(links == 1 ? "1 link gives" : links + " links give", resolved));
+                "%s access to people without an account; see: %s"
+                    .formatted(
+                        links == 1 ? "1 link gives" : links + " links give",
+                        ShellCommand.of("skerry share links %s", resolved)));
       }
       return ExitCode.DONE;
     }

@@ -11,6 +11,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -32,8 +33,9 @@ public final class ShareRemove extends ShareChange {
             .unshare(named, grantee, this::progress)
             .orElseThrow(() ->
                 CommandException.of(
-                    "%s is not shared with %s; see: skerry share list %1$s"
-                        .formatted(named, grantee)));
+                    "%s is not shared with %s; see: %s"
+                        .formatted(
+                            named, grantee, ShellCommand.of("skerry share list %s", named))));
     String path = result.path();
     ShareUpdate update = result.update();
     print(path + " is no longer shared with " + grantee, path, grantee, NamespaceRole.NONE, update);

@@ -11,6 +11,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transfer.tree.TrashTreeRestore;
 import java.io.IOException;
 import java.time.Instant;
@@ -105,8 +106,8 @@ public final class TrashRestore extends PathCommand {
   private static CommandException notInTrash(RemotePath path) {
     return CommandException.of(
         path
-            + ": not in the trash, or you lack permission to restore it; see: skerry trash list "
-            + path);
+            + ": not in the trash, or you lack permission to restore it; see: "
+            + ShellCommand.of("skerry trash list %s", path));
   }
 
   private void printRestored(FileStatus restored) {

@@ -12,6 +12,7 @@ import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -41,8 +42,11 @@ public final class VersionList extends VersionSubcommand {
         .anyMatch(it -> it.name().equals(namespace) && it.get(NamespaceSetting.VERSIONS) == 0)) {
       terminal()
           .note(
-              "versions are off in /%s; enable them with: %s namespace set %1$s versions=10"
-                  .formatted(namespace, context().command()));
+              "versions are off in /%s; enable them with: %s"
+                  .formatted(
+                      namespace,
+                      ShellCommand.of(
+                          "%s namespace set %s versions=10", context().command(), namespace)));
     }
   }
 

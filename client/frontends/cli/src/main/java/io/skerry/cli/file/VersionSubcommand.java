@@ -6,6 +6,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileVersions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -29,7 +30,9 @@ abstract class VersionSubcommand extends PathCommand {
       if (path.names().size() < 2 || e.errorCode() != ErrorCode.NOT_FOUND || isKnown(files, path)) {
         throw e;
       }
-      String hint = "; to find deleted and renamed files, run skerry version list " + path.parent();
+      String hint =
+          "; to find deleted and renamed files, run "
+              + ShellCommand.of("skerry version list %s", path.parent());
       throw e.withSuffix(hint);
     }
   }

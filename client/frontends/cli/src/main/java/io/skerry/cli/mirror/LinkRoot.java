@@ -2,6 +2,7 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.mirror.MirrorHost;
+import io.skerry.proto.types.ShellCommand;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -24,6 +25,10 @@ final class LinkRoot {
 
   /// Returns the command that serves these links.
   String runCommand(CommandContext context) {
-    return context.command() + " mirror run" + directory.map(it -> " --dir " + it).orElse("");
+    return ShellCommand.of(
+            "%s mirror run %s",
+            context.command(),
+            directory.stream().map(it -> ShellCommand.of("--dir %s", it)).toList())
+        .toString();
   }
 }

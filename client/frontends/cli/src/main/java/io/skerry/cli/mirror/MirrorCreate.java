@@ -12,6 +12,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.proto.types.MirrorConfig;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.InputStream;
@@ -169,8 +170,8 @@ final class MirrorCreate extends Subcommand {
     for (String namespace : names) {
       if (!byName.containsKey(namespace)) {
         throw CommandException.usage(
-            "there is no token for /%s; run at the other cluster: skerry mirror token %s"
-                .formatted(namespace, String.join(" ", names)));
+            "there is no token for /%s; run at the other cluster: %s"
+                .formatted(namespace, ShellCommand.of("skerry mirror token %s", names)));
       }
     }
     byName.keySet().removeIf(it -> !all && !names.contains(it));

@@ -6,6 +6,7 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.SiteOperations;
 import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -70,14 +71,16 @@ final class MirrorFailover extends RoleSubcommand {
         .forEach(it -> terminal().note(it.description()));
     terminal()
         .note(
-            "when %s is back, run at both sites: skerry mirror failback %s"
-                .formatted(other, selection()));
+            "when %s is back, run at both sites: %s"
+                .formatted(other, ShellCommand.of("skerry mirror failback %s", selection())));
     terminal()
         .note(
-            ("if it is lost, run at a new cluster: skerry mirror token %s --site-name %s; and here:"
-                    + " skerry mirror create --all --replace")
+            ("if it is lost, run at a new cluster: %s; and here: skerry mirror create"
+                    + " --all --replace")
                 .formatted(
-                    String.join(" ", links.stream().map(MirrorLink::namespace).toList()), other));
+                    ShellCommand.of(
+                        "skerry mirror token %s --site-name %s",
+                        links.stream().map(MirrorLink::namespace).toList(), other)));
     return exitCode;
   }
 }

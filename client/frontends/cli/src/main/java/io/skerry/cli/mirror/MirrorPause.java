@@ -2,6 +2,7 @@ package io.skerry.cli.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -14,6 +15,8 @@ final class MirrorPause extends LinkSubcommand {
   @Override
   int run(Skerry admin, MirrorLink link) throws IOException {
     operations(admin, link).pause();
-    return done("paused %1$s; continue with: skerry mirror resume %1$s".formatted(link.name()));
+    return done(
+        "paused %s; continue with: %s"
+            .formatted(link.name(), ShellCommand.of("skerry mirror resume %s", link.name())));
   }
 }

@@ -9,6 +9,7 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorReport;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +89,7 @@ final class MirrorStatus extends Subcommand {
         report.conflicts()
             + (report.conflicts() == 0
                 ? ""
-                : "; see: skerry mirror conflicts /" + link.namespace()));
+                : "; see: " + ShellCommand.of("skerry mirror conflicts /%s", link.namespace())));
     field("divergent", String.valueOf(report.divergent()));
     report.divergentPaths().forEach(path -> printLine("    " + path));
     link.request()
@@ -109,14 +110,15 @@ final class MirrorStatus extends Subcommand {
 
   private static String nextStep(MirrorLink link) {
     if (link.role() == MirrorConfig.Role.PROMOTING) {
-      return "finish the failover: skerry mirror failover " + link.name();
+      return "finish the failover: " + ShellCommand.of("skerry mirror failover %s", link.name());
     }
     if (link.settings().paused()) {
-      return "skerry mirror resume " + link.name();
+      return ShellCommand.of("skerry mirror resume %s", link.name()).toString();
     }
     if (link.freezeReason().equals(Optional.of(MirrorConfig.FreezeReason.SUPERSEDED))) {
-      return "here and at %s: skerry mirror failback %s"
-          .formatted(link.peer().siteName(), link.name());
+      return "here and at %s: %s"
+          .formatted(
+              link.peer().siteName(), ShellCommand.of("skerry mirror failback %s", link.name()));
     }
     boolean absent = link.status().silent() || link.status().sinceReport().isEmpty();
     return absent ? "check that skerry mirror run is running and can reach this cluster" : "";

@@ -5,6 +5,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.SiteOperations;
 import io.skerry.proto.types.MirrorConfig.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +42,10 @@ final class MirrorSwitchover extends RoleSubcommand {
     if (!toPeer && (replica || !isDryRun())) {
       // The flag names the direction, so that a repetition never moves the role back.
       throw CommandException.of(
-          ("the primary's administrator must hand its role over; run %s: skerry mirror"
-                  + " switchover %s --to-peer")
+          "the primary's administrator must hand its role over; run %s: %s"
               .formatted(
                   replica ? "at " + links.getFirst().peer().siteName() : "at the primary",
-                  selection()));
+                  ShellCommand.of("skerry mirror switchover %s --to-peer", selection())));
     }
     return isDryRun()
         ? printPreview(preview(admin, links, false))

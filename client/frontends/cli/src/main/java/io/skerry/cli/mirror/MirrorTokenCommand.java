@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,11 +91,12 @@ final class MirrorTokenCommand extends Subcommand {
       results.forEach(it -> terminal().step(it.token()));
       terminal()
           .note(
-              ("within %s, run at the other cluster: skerry mirror create %s --token-file"
-                      + " FILE, with --pull if this is the primary")
+              "within %s, run at the other cluster: %s, with --pull if this is the primary"
                   .formatted(
                       Quantity.formatDuration(lifetime),
-                      several ? "--all" : results.getFirst().namespace()));
+                      ShellCommand.of(
+                          "skerry mirror create %s --token-file FILE",
+                          several ? ShellCommand.of("--all") : results.getFirst().namespace())));
     }
   }
 }

@@ -16,6 +16,7 @@ import io.skerry.mirror.SiteOperations;
 import io.skerry.mirror.SiteOperations.Change;
 import io.skerry.mirror.SiteOperations.Outcome;
 import io.skerry.mirror.SiteOperations.State;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,8 +86,8 @@ abstract class RoleSubcommand extends Subcommand {
   }
 
   /// Returns the operand that selects the same links, at either site.
-  final String selection() {
-    return name.orElse("--all");
+  final ShellCommand selection() {
+    return name.map(it -> ShellCommand.of("%s", it)).orElse(ShellCommand.of("--all"));
   }
 
   final ChangePreview preview(Skerry admin, List<MirrorLink> links, boolean force)

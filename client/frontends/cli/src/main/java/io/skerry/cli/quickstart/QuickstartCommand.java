@@ -12,6 +12,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.GatewayProcess;
 import io.skerry.localcluster.LocalCluster;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +151,7 @@ public final class QuickstartCommand extends Subcommand {
     printLine("");
     printLine("Try next:");
     if (directory.isPresent()) {
-      printLine("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
+      printLine("   " + ShellCommand.export("SKERRY_DIR", cluster.layout().dir()));
     }
     suggest("--as admin console", "open the web console");
     suggest("ls -l " + TARGET, "list files as alice");

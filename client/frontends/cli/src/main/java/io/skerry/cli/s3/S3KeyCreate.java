@@ -7,6 +7,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewS3Key;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -86,7 +87,9 @@ public final class S3KeyCreate extends Subcommand {
       return;
     }
     terminal()
-        .note("add this profile to ~/.aws/config, then run: aws --profile " + profile + " s3 ls");
+        .note(
+            "add this profile to ~/.aws/config, then run: "
+                + ShellCommand.of("aws --profile %s s3 ls", profile));
     key.awsProfile(profile).lines().forEach(this::printLine);
   }
 }

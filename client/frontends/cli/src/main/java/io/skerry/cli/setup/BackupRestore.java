@@ -4,6 +4,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.NeedsLinux;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.provision.join.NewCluster;
 import io.skerry.provision.join.RegisteredIdentity;
 import io.skerry.provision.launch.BackupDescription;
@@ -171,7 +172,8 @@ public final class BackupRestore extends Subcommand {
                 ? "; existing devices use it only if you change \"servers\" in their config.yaml"
                 : ", as before; existing devices will reconnect"));
     printLine(
-        "next, start it: " + context().command() + " server standalone --dir " + layout.dir());
+        "next, start it: "
+            + ShellCommand.of("%s server standalone --dir %s", context().command(), layout.dir()));
     printFinalSteps(layout.dir());
   }
 
@@ -207,7 +209,7 @@ public final class BackupRestore extends Subcommand {
   }
 
   private void printFinalSteps(Path admin) {
-    printLine("check the files with SKERRY_DIR=" + admin + " in the environment");
+    printLine("check the files after: " + ShellCommand.export("SKERRY_DIR", admin));
     printLine(
         "unless this is a rehearsal, then resume backups with: "
             + context().command()

@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.provision.RaftRole;
 import io.skerry.provision.join.RegisteredIdentity;
 import io.skerry.provision.join.TokenJoin;
@@ -132,8 +133,10 @@ public final class JoinCommand extends Subcommand {
     printLine("joined " + server.cluster() + " as " + server.name());
     server.advertised().ifPresent(address -> printLine("advertised address: " + address));
     printLine(
-        "start the server with: %s server %s --config %s"
-            .formatted(context().command(), server.role().label(), server.config()));
+        "start the server with: "
+            + ShellCommand.of(
+                "%s server %s --config %s",
+                context().command(), server.role().label(), server.config()));
   }
 
   /// Tells the user if commands will not use a new identity's cluster by default.
@@ -152,9 +155,9 @@ public final class JoinCommand extends Subcommand {
     printOtherDefault(terminal, identity);
     terminal.line("joined " + identity.cluster() + " as " + identity.name());
     terminal.line("configuration file: " + identity.configFile().toAbsolutePath());
-    String command = context.command();
+    ShellCommand command = ShellCommand.of("%s", context.command());
     if (!isDefault(context, identity)) {
-      command += " -C " + identity.cluster() + " --as " + identity.name();
+      command = ShellCommand.of("%s -C %s --as %s", command, identity.cluster(), identity.name());
       terminal.line("commands here use another cluster or identity unless you select this one");
     }
     if (role == Role.GATEWAY) {

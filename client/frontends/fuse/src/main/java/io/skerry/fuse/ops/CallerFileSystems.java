@@ -10,6 +10,7 @@ import io.skerry.fuse.protocol.RequestHeader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.PosixId;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,10 +64,9 @@ public final class CallerFileSystems {
       throw SkerryException.of(
           ErrorCode.NOT_PERMITTED,
           user.name(),
-          "allow_other requires permission to impersonate users; an administrator can grant"
-              + " it with: skerry user impersonate "
-              + user.name()
-              + " USERS");
+          "allow_other requires permission to impersonate users; an administrator can"
+              + " grant it with: "
+              + ShellCommand.of("skerry user impersonate %s USERS", user.name()));
     }
     boolean squashRoot = user.impersonationRanges().stream().noneMatch(it -> it.contains(ROOT_UID));
     return new CallerFileSystems(

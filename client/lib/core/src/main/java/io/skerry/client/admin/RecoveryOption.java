@@ -2,7 +2,7 @@ package io.skerry.client.admin;
 
 import io.skerry.client.admin.QuorumReport.Server;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.ShellWord;
+import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -59,27 +59,33 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
     for (Server server : survivors) {
       lines.add(
           dev
-              ? skerry + " dev kill " + server.name() + " --no-wait"
+              ? ShellCommand.of("%s dev kill %s --no-wait", skerry, server.name()).toString()
               : "sudo systemctl disable --now skerry-metadata  # on " + server.name());
     }
     boolean gather = !dev && survivors.size() > 1;
     if (gather) {
       survivors.forEach(it ->
-          lines.add("# copy %s:%s to ./%s-data".formatted(it.name(), dataDir(it), it.name())));
+          lines.add(
+              "# "
+                  + ShellCommand.of("copy %s:%s to ./%s-data", it.name(), dataDir(it), it.name())));
     }
     lines.add(
-        skerry
-            + " backup recover --quorum-lost last.skerry --master-key "
-            + masterKey(survivors)
-            + repeat(
-                " --from ",
-                survivors.stream().map(it -> gather ? it.name() + "-data" : dataDir(it)),
-                "DATA_DIR"));
+        ShellCommand.of(
+                "%s backup recover --quorum-lost last.skerry --master-key %s %s",
+                skerry,
+                masterKey(survivors),
+                repeat(
+                    ShellCommand.of("--from"),
+                    survivors.stream().map(it -> gather ? it.name() + "-data" : dataDir(it)),
+                    "DATA_DIR"))
+            .toString());
     lines.add(restore(survivors, skerry, "last.skerry"));
     for (String name :
         survivors.isEmpty() ? List.of("NAME") : survivors.stream().map(Server::name).toList()) {
       lines.add(
-          "%s server metadata --config restored/%s/conf/metadata.yaml &".formatted(skerry, name)
+          ShellCommand.of(
+                  "%s server metadata --config restored/%s/conf/metadata.yaml", skerry, name)
+              + " &"
               + (dev ? "" : "  # on " + name + "; then install it as the service"));
     }
     lines.add("# watch health until the storage nodes have reconnected and verified their chunks");
@@ -92,34 +98,34 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
   }
 
   private static String restore(List<Server> survivors, String skerry, String file) {
-    return "%s backup restore %s --master-key %s --dir restored"
-            .formatted(skerry, file, masterKey(survivors))
-        + repeat(
-            " --metadata ",
-            survivors.stream()
-                .map(it ->
-                    ShellWord.quote(
-                        it.name()
-                            + '='
-                            + it.address()
-                            + '@'
-                            + (it.site().isEmpty() ? "SITE" : it.site()))),
-            "NAME=HOST:PORT@SITE");
+    Stream<String> servers =
+        survivors.stream()
+            .map(it ->
+                it.name() + '=' + it.address() + '@' + (it.site().isEmpty() ? "SITE" : it.site()));
+    return ShellCommand.of(
+            "%s backup restore %s --master-key %s --dir restored %s",
+            skerry,
+            file,
+            masterKey(survivors),
+            repeat(ShellCommand.of("--metadata"), servers, "NAME=HOST:PORT@SITE"))
+        .toString();
   }
 
-  private static String repeat(String option, Stream<String> values, String placeholder) {
-    return option + values.reduce((first, second) -> first + option + second).orElse(placeholder);
+  private static List<List<Object>> repeat(
+      ShellCommand option, Stream<String> values, String placeholder) {
+    List<String> given = values.toList();
+    return (given.isEmpty() ? List.of(placeholder) : given)
+        .stream().map(it -> List.of(option, it)).toList();
   }
 
   private static String dataDir(Server server) {
-    return ShellWord.quote(server.dataDir().orElse("DATA_DIR"));
+    return server.dataDir().orElse("DATA_DIR");
   }
 
   private static String masterKey(List<Server> survivors) {
-    return ShellWord.quote(
-        survivors.stream()
-            .flatMap(it -> it.masterKeyFile().stream())
-            .findFirst()
-            .orElse("MASTER_KEY"));
+    return survivors.stream()
+        .flatMap(it -> it.masterKeyFile().stream())
+        .findFirst()
+        .orElse("MASTER_KEY");
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.client.config;
 
 import io.skerry.proto.types.Sha256;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -70,9 +71,9 @@ public record LocalClusterFile(Path dir) {
   /// Says why the directory is not used, and how to use it.
   public String untrustedReason() {
     return dir
-        + " was not started here by this user, or has changed since, and may have come with a"
-        + " download; if it is yours, run: skerry dev start --dir "
-        + dir;
+        + " was not started here by this user, or has changed since, and may have come"
+        + " with a download; if it is yours, run: "
+        + ShellCommand.of("skerry dev start --dir %s", dir);
   }
 
   /// Returns the directories that [#trust] was called for and that still hold a cluster.

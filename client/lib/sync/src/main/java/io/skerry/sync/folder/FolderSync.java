@@ -5,6 +5,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.proto.types.LocalHost;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.Backlog;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Direction;
@@ -380,8 +381,11 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     }
     if (!root.hasAcl() && (root.mode() & WRITE_BY_OTHERS) == 0 && cluster().isOwner(root)) {
       listener.notice(
-          "%s is private, but %s is not; to restrict it, run: skerry chmod 700 %2$s"
-              .formatted(folder, settings.path()));
+          "%s is private, but %s is not; to restrict it, run: %s"
+              .formatted(
+                  folder,
+                  settings.path(),
+                  ShellCommand.of("skerry chmod 700 %s", settings.path())));
     } else if (firstUse) {
       listener.notice(
           "%s is private, but %s is shared: other users can read what you put in it"

@@ -1,7 +1,6 @@
 package io.skerry.syncdaemon.folder;
 
-import io.skerry.proto.types.OperatingSystem;
-import io.skerry.proto.types.ShellWord;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.Units;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.EntryType;
@@ -164,23 +163,22 @@ public final class SyncText {
       case ERROR -> describe(problem);
       case BUSY -> describe(problem) + "; the next pass tries again";
       case CONFLICT ->
-          "%s; run: skerry sync resolve %s --keep local|remote|both"
-              .formatted(describe(problem), quote(folder.resolve(problem.path())));
+          "%s; run: %s|remote|both"
+              .formatted(
+                  describe(problem),
+                  ShellCommand.of(
+                      "skerry sync resolve %s --keep local", folder.resolve(problem.path())));
       case DELETION ->
-          "%s: %s; run: skerry sync confirm %s (--restore gets the files back)"
-              .formatted(paths, problem.message(), quote(folder));
+          "%s: %s; run: %s (--restore gets the files back)"
+              .formatted(
+                  paths, problem.message(), ShellCommand.of("skerry sync confirm %s", folder));
       case EXPOSED ->
-          "%s; to upload it, run: skerry sync confirm %s (skerry sync ignore keeps it private)"
-              .formatted(describe(problem), quote(folder));
+          "%s; to upload it, run: %s (skerry sync ignore keeps it private)"
+              .formatted(describe(problem), ShellCommand.of("skerry sync confirm %s", folder));
       case QUEUED -> paths + ": " + problem.message() + " after the earlier changes are decided";
       case OTHER_DIRECTION ->
           paths + ": changed on the receiving side; left alone because of --direction";
     };
-  }
-
-  /// Returns a local path as an argument of a suggested command.
-  public static String quote(Path path) {
-    return ShellWord.quote(path.toString(), OperatingSystem.current());
   }
 
   /// Returns the spelling of a constant in output, such as `other-direction`.

@@ -2,9 +2,10 @@ package io.skerry.syncdaemon.jobs;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.OfflineException;
 import io.skerry.syncdaemon.desktop.Notification;
-import io.skerry.syncdaemon.folder.SyncText;
+import java.nio.file.Path;
 import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 
@@ -44,7 +45,7 @@ enum AlertKind {
   /// The command contains only what the user has chosen, never the name of a synchronized file.
   Notification notification(Job job, String detail) {
     String name = job.name();
-    String folder = SyncText.quote(job.settings().folder());
+    Path folder = job.settings().folder();
     String title =
         switch (this) {
           case CONFLICT -> "conflict in " + name;
@@ -55,13 +56,15 @@ enum AlertKind {
           case FAILED -> name + " cannot be synchronized";
           case OFFLINE -> name + " has been offline for an hour";
         };
-    String command =
+    Object command =
         switch (this) {
-          case CONFLICT -> "skerry sync conflicts " + folder;
-          case DELETION -> "skerry sync confirm " + folder + " (--restore gets the files back)";
+          case CONFLICT -> ShellCommand.of("skerry sync conflicts %s", folder);
+          case DELETION ->
+              ShellCommand.of("skerry sync confirm %s", folder)
+                  + " (--restore gets the files back)";
           case LOGIN -> "skerry login URL, or skerry join with a new token";
-          case EXPOSED, FILE_ERROR -> "skerry sync log " + name;
-          case FAILED, OFFLINE -> "skerry sync status " + name;
+          case EXPOSED, FILE_ERROR -> ShellCommand.of("skerry sync log %s", name);
+          case FAILED, OFFLINE -> ShellCommand.of("skerry sync status %s", name);
         };
     return new Notification("Skerry: " + title, detail, "Run: " + command);
   }

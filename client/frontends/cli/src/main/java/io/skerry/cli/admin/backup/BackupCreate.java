@@ -10,6 +10,7 @@ import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ShellCommand;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -115,9 +116,11 @@ public final class BackupCreate extends Subcommand {
                                 it.problem().map(why -> "; waiting: " + why).orElse(""))));
     if (!backup.complete()) {
       throw CommandException.of(
-          ("backup %d is not complete: %s; it continues when this is resolved (to cancel:"
-                  + " skerry backup release %d)")
-              .formatted(id, backup.problem().orElseThrow(), id));
+          ("backup %d is not complete: %s; it continues when this is resolved (to" + " cancel: %s)")
+              .formatted(
+                  id,
+                  backup.problem().orElseThrow(),
+                  ShellCommand.of("skerry backup release %s", id)));
     }
     BackupOutput.noteLostData(terminal(), cluster);
     if (json) {

@@ -7,6 +7,8 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.StoreSummary;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.types.ShellCommand;
+import java.util.List;
 
 /// Text that several backup commands print.
 final class BackupOutput {
@@ -38,7 +40,13 @@ final class BackupOutput {
   static void noteRestore(Terminal terminal, StoreSummary store) {
     terminal.note("keep a copy of the master key elsewhere; without it, nothing can be restored");
     terminal.note(
-        "to restore, run: skerry backup restore %s%s --master-key FILE --dir DIR"
-            .formatted(store.url(), store.endpoint().map(it -> " --endpoint " + it).orElse("")));
+        "to restore, run: "
+            + ShellCommand.of(
+                "skerry backup restore %s %s --master-key FILE --dir DIR",
+                store.url(),
+                store
+                    .endpoint()
+                    .map(it -> List.of(ShellCommand.of("--endpoint %s", it)))
+                    .orElse(List.of())));
   }
 }

@@ -9,6 +9,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import picocli.CommandLine.Option;
@@ -59,9 +60,9 @@ public abstract class CredentialRevoke extends AdminCommand {
       if (it.scope().privilege() == TokenScope.Privilege.PROVISIONER) {
         terminal()
             .error(
-                "warning: the volumes that this CSI driver attached stay accessible; if it was"
-                    + " compromised, also run: skerry user revoke "
-                    + it.user());
+                "warning: the volumes that this CSI driver attached stay accessible; if it"
+                    + " was compromised, also run: "
+                    + ShellCommand.of("skerry user revoke %s", it.user()));
       }
     }
     if (result.revoked().stream().anyMatch(it -> it.role() == Role.GATEWAY)) {

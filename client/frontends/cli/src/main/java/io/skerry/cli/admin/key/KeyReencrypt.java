@@ -7,6 +7,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.Keys;
 import io.skerry.client.admin.ReencryptionStatus;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -123,7 +124,7 @@ public final class KeyReencrypt extends Subcommand {
             : keys.reencryption(name))
         .orElseThrow(() ->
             CommandException.of(
-                "/%s has never been re-encrypted; to start, run: skerry key reencrypt /%s"
-                    .formatted(name, name)));
+                "/%s has never been re-encrypted; to start, run: %s"
+                    .formatted(name, ShellCommand.of("skerry key reencrypt /%s", name))));
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.cli.admin.key;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.OldKeyReport;
 import io.skerry.client.admin.ReencryptionStatus;
+import io.skerry.proto.types.ShellCommand;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,9 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
         status.blockedFiles().stream().map(it -> it.path() + ": " + it.reason()).toList());
     list(
         lines,
-        "Snapshots that use old keys (skerry snapshot delete " + namespace + " NAME):",
+        "Snapshots that use old keys ("
+            + ShellCommand.of("skerry snapshot delete %s NAME", namespace)
+            + "):",
         oldKeys.snapshots());
     list(
         lines,
@@ -52,7 +55,8 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
     }
     if (!status.isComplete()) {
       lines.add(
-          "For the final report, run: skerry key reencrypt /" + namespace + " --status --wait");
+          "For the final report, run: "
+              + ShellCommand.of("skerry key reencrypt /%s --status --wait", namespace));
     } else if (oldKeys.snapshots().isEmpty()
         && oldKeys.versionPaths().isEmpty()
         && oldKeys.backups().isEmpty()) {

@@ -9,6 +9,7 @@ import io.skerry.json.Json;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.PartnerSite;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -127,10 +128,12 @@ public final class NamespaceCreate extends Subcommand {
     return """
 
     It is private to its owner. To give others access to a directory or to all of it:
-      skerry share add /%1$s/DIRECTORY user:NAME --write
-      skerry namespace grant %1$s user:NAME writer\
+      %s
+      %s\
     """
-        .formatted(created.name());
+        .formatted(
+            ShellCommand.of("skerry share add /%s/DIRECTORY user:NAME --write", created.name()),
+            ShellCommand.of("skerry namespace grant %s user:NAME writer", created.name()));
   }
 
   private NamespaceSettings settings() {

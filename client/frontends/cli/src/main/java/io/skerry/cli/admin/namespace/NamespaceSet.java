@@ -10,6 +10,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -151,7 +152,9 @@ public final class NamespaceSet extends Subcommand {
           .forEach(warning -> printLine("warning: " + warning));
     }
     if (differs(before, after, NamespaceSetting.SITES)) {
-      printLine("data moves in the background; see: skerry namespace show " + after.name());
+      printLine(
+          "data moves in the background; see: "
+              + ShellCommand.of("skerry namespace show %s", after.name()));
       printLine("if you have backups, take a new one afterward: they refer to the old sites");
       int replicas = after.get(NamespaceSetting.REPLICAS);
       if (replicas < before.get(NamespaceSetting.REPLICAS)) {
@@ -162,7 +165,8 @@ public final class NamespaceSet extends Subcommand {
       }
     } else if (differs(before, after, NamespaceSetting.REPLICAS)) {
       printLine(
-          "existing data changes in the background; see: skerry namespace show " + after.name());
+          "existing data changes in the background; see: "
+              + ShellCommand.of("skerry namespace show %s", after.name()));
     }
   }
 

@@ -2,6 +2,7 @@ package io.skerry.cli.admin.node;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,7 +27,7 @@ public final class NodeDrain extends AdminCommand {
             + name
             + ", a member of "
             + groups
-            + " placement groups; see: skerry explain "
-            + name);
+            + " placement groups; see: "
+            + ShellCommand.of("skerry explain %s", name));
   }
 }

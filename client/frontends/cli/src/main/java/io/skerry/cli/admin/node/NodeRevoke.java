@@ -2,6 +2,7 @@ package io.skerry.cli.admin.node;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,9 +34,8 @@ public final class NodeRevoke extends AdminCommand {
           case TOKENS_ONLY ->
               "revoked the unused join tokens of "
                   + name
-                  + "; no certificate was revoked (for a metadata server, run: skerry node"
-                  + " remove "
-                  + name
+                  + "; no certificate was revoked (for a metadata server, run: "
+                  + ShellCommand.of("skerry node remove %s", name)
                   + ")";
         };
     printLine(message);

@@ -5,6 +5,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.admin.StoreSummary;
 import io.skerry.client.admin.Stores;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -71,8 +72,10 @@ public final class StoreAdd extends AdminCommand {
     StoreSummary store = added.store();
     printLine("added store " + name + " at " + store.url() + "; write, read, list and delete work");
     if (store.backups() == 0 && store.namespaces().isEmpty()) {
-      printLine("to back up:        skerry backup schedule --store " + name);
-      printLine("to move cold data: skerry namespace set NAME store=" + name + " keep-local=30d");
+      printLine("to back up:        " + ShellCommand.of("skerry backup schedule --store %s", name));
+      printLine(
+          "to move cold data: "
+              + ShellCommand.of("skerry namespace set NAME store=%s keep-local=30d", name));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -53,9 +54,8 @@ public final class UserDelete extends AdminCommand {
     terminal().warn(warnings);
     user.provider()
         .map(it ->
-            "this person cannot sign in again until you create a user and run:"
-                + " skerry sso link NAME "
-                + it.subject())
+            "this person cannot sign in again until you create a user and run: "
+                + ShellCommand.of("skerry sso link NAME %s", it.subject()))
         .ifPresent(terminal()::note);
   }
 }

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.Invitation;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +97,7 @@ public final class UserInvite extends Subcommand {
     }
     String token = invitation.token();
     Instant expiry = invitation.expires();
-    String command = "skerry join " + token;
+    String command = ShellCommand.of("skerry join %s", token).toString();
     if (json) {
       terminal()
           .json(

@@ -5,6 +5,7 @@ import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.json.Json;
+import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -50,7 +51,11 @@ public final class UserRevoke extends AdminCommand {
                 .formatted(name, it))
         .ifPresent(terminal()::note);
     if (user.provider().isPresent()) {
-      terminal().note(name + " cannot sign in again until you run: skerry sso link " + name);
+      terminal()
+          .note(
+              name
+                  + " cannot sign in again until you run: "
+                  + ShellCommand.of("skerry sso link %s", name));
     }
   }
 }

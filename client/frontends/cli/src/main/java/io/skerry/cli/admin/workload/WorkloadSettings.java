@@ -4,6 +4,7 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.WorkloadStatus;
 import io.skerry.client.config.TokenAccess;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TemporaryKey;
 import io.skerry.proto.types.WorkloadClaims;
 import java.util.LinkedHashMap;
@@ -30,8 +31,12 @@ final class WorkloadSettings {
       pod(binding, claims).lines().forEach(terminal::line);
     } else {
       terminal.line("# Write a token with the audience " + claims.audience() + " to token.jwt.");
-      variables(binding, "$PWD/token.jwt")
-          .forEach((name, value) -> terminal.line("export " + name + "=\"" + value + '"'));
+      variables(binding, "")
+          .forEach((name, value) ->
+              terminal.line(
+                  value.isEmpty()
+                      ? "export " + name + "=\"$PWD/token.jwt\""
+                      : ShellCommand.export(name, value)));
     }
   }
 

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.client.admin.ReportedSyncJob;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SyncJobStatus;
 import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
@@ -56,8 +57,10 @@ final class SyncRemove extends JobSubcommand {
     } catch (IOException | ConfigurationException e) {
       terminal()
           .error(
-              "warning: the cluster may still list the job (%s); later, run: %s sync remove --id %s"
-                  .formatted(FailureReason.describe(e), context().command(), job.id()));
+              "warning: the cluster may still list the job (%s); later, run: %s"
+                  .formatted(
+                      FailureReason.describe(e),
+                      ShellCommand.of("%s sync remove --id %s", context().command(), job.id())));
     }
   }
 

@@ -68,6 +68,7 @@ import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.wire.ScopeMessages;
 import io.skerry.proto.wire.WireEnum;
@@ -496,8 +497,9 @@ public final class AdminCalls implements ClusterAdmin {
         throw new SkerryException(
             ErrorCode.UNAVAILABLE,
             "",
-            "removal of %s is still in progress after %d s; see: skerry explain %s"
-                .formatted(name, REMOVAL_TIMEOUT.toSeconds(), name));
+            "removal of %s is still in progress after %d s; see: %s"
+                .formatted(
+                    name, REMOVAL_TIMEOUT.toSeconds(), ShellCommand.of("skerry explain %s", name)));
       }
       Polling.pause("removal of " + name);
     }

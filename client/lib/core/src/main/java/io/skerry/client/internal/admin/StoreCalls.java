@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.StoreDefinition;
 import io.skerry.proto.rpc.StoreDescription;
 import io.skerry.proto.rpc.StoreServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,8 +71,8 @@ final class StoreCalls implements Stores {
       if (server.state() == State.CHECKING) {
         warnings.add(
             server.name()
-                + " has not checked the store yet; see: skerry store show "
-                + spec.name());
+                + " has not checked the store yet; see: "
+                + ShellCommand.of("skerry store show %s", spec.name()));
       }
     }
     return new Added(store, warnings);

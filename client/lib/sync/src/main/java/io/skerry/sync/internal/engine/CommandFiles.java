@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.engine;
 
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.TreePath;
@@ -78,19 +79,19 @@ final class CommandFiles {
     if (!first.isEmpty()) {
       tracker.notice(
           first
-              + ": comes from a directory that other users can write, and Git or Mercurial will run"
-              + " commands from such files as you; to keep them local, run: skerry sync ignore DIR "
-              + patterns());
+              + ": comes from a directory that other users can write, and Git or Mercurial"
+              + " will run commands from such files as you; to keep them local, run: "
+              + ShellCommand.of("skerry sync ignore DIR %s", patterns()));
     }
   }
 
   /// The suggested command contains no name that another user has chosen.
-  private String patterns() {
+  private List<String> patterns() {
     if (first.endsWith(".hg/hgrc")) {
-      return "'**/.hg/hgrc'";
+      return List.of("**/.hg/hgrc");
     }
     return first.equals(".git/config") || first.startsWith(".git/hooks/")
-        ? ".git/config .git/hooks"
-        : "'**/.git/**/config' '**/.git/**/hooks'";
+        ? List.of(".git/config", ".git/hooks")
+        : List.of("**/.git/**/config", "**/.git/**/hooks");
   }
 }

@@ -3,6 +3,7 @@ import { dateTime } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { useQuery } from '../lib/query.js';
 import { href } from '../lib/router.js';
+import { shell } from '../lib/shell.js';
 import { Button, Card, CommandLine, Notice, PageHeader } from '../ui/components.js';
 import { Dialog, Field, FormDialog, openDialog, toastError } from '../ui/dialogs.js';
 import { Credentials } from './account/credentials.js';
@@ -38,7 +39,7 @@ const TOKEN = {
       ${SHOWN_ONCE}
       <${MirrorWarnings} of=${mirrorWarnings} />
       <p>With this variable, <code>skerry</code> needs no other setup until ${dateTime(status.expires)}.</p>
-      <${CommandLine} text="export SKERRY_TOKEN=${token}" />
+      <${CommandLine} text=${shell`export SKERRY_TOKEN=${token}`} />
     <//>`,
 };
 
@@ -70,7 +71,7 @@ const ConnectDevice = ({ consoleUrl }) => html`
       ${consoleUrl ? html`
         <li>
           <p>Run this command on the computer.</p>
-          <${CommandLine} text=${site.get().loginCommand ?? `skerry login ${consoleUrl}`} />
+          <${CommandLine} text=${site.get().loginCommand ?? shell`skerry login ${consoleUrl}`} />
         </li>
         <li><p><a href="${consoleUrl}/#/connect">Confirm the code</a> that it shows.</p></li>` : html`
         <li>
@@ -79,8 +80,8 @@ const ConnectDevice = ({ consoleUrl }) => html`
         </li>`}
       <li>
         <p>Keep a local copy of a folder in sync, or mount it. Replace the paths with your own.</p>
-        <${CommandLine} text="skerry sync add ~/Skerry /home/${session.get().user} --start" />
-        <${CommandLine} text="mkdir -p ~/mounted && skerry mount /home/${session.get().user} ~/mounted" />
+        <${CommandLine} text=${shell`skerry sync add ~/Skerry /home/${session.get().user} --start`} />
+        <${CommandLine} text=${shell`mkdir -p ~/mounted && skerry mount /home/${session.get().user} ~/mounted`} />
       </li>
     </ol>
   <//>`;

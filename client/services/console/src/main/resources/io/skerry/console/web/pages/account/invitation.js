@@ -1,5 +1,6 @@
 import { dateTime } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
+import { shell } from '../../lib/shell.js';
 import { CommandLine, Notice } from '../../ui/components.js';
 import { Dialog } from '../../ui/dialogs.js';
 
@@ -15,7 +16,7 @@ export const Invitation = ({ title, token, link, expires, newGroups, loopbackOnl
     </p>
     ${link && html`<h3>To sign in with a browser</h3><${CommandLine} text=${link} label="Copy link" />`}
     <h3>${link ? 'Or to' : 'To'} connect a computer</h3>
-    <${CommandLine} text="skerry join ${token}" />
+    <${CommandLine} text=${shell`skerry join ${token}`} />
     ${newGroups.map((it) => html`<${Notice} tone="warn">Created the group ${it.name}${it.suggestion}<//>`)}
     <${MirrorWarnings} of=${mirrorWarnings} />
     ${loopbackOnly && html`

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { post } from '../../lib/api.js';
 import { duration } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
+import { shell } from '../../lib/shell.js';
 import { Button, CommandLine, Notice } from '../../ui/components.js';
 import { confirm, Dialog, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
 import { groupBy, isDrained, isUp, ROLES, useCluster } from './model.js';
@@ -19,10 +20,12 @@ function JoinInstructions({ name, role, token, lifetimeMillis }) {
   const parent = service ? '/var/lib/skerry' : '.';
   const dir = `${parent}/${service ? role : name}`;
   // The pipe keeps the token out of the process list.
-  const join = `echo ${token} | ${service ? 'sudo -u skerry ' : ''}skerry join - --dir ${dir}`;
+  const join = service
+    ? shell`echo ${token} | sudo -u skerry skerry join - --dir ${dir}`
+    : shell`echo ${token} | skerry join - --dir ${dir}`;
   const start = service
-    ? `sudo systemctl enable --now skerry-${role}`
-    : `skerry server ${role} --config ${dir}/conf/${role}.yaml`;
+    ? shell`sudo systemctl enable --now skerry-${role}`
+    : shell`skerry server ${role} --config ${dir}/conf/${role}.yaml`;
   return html`
     <${Dialog} title="Join ${name}">
       <${Field} label="Installation" name="installation" options=${INSTALLATIONS}
