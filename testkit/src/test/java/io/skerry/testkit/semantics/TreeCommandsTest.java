@@ -2,6 +2,7 @@ package io.skerry.testkit.semantics;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
@@ -76,6 +77,37 @@ class TreeCommandsTest {
     cli.succeed("chmod", "-R", "u+rX", root);
     for (String file : files) {
       assertEquals(0400, alice.files().stat(file).mode(), file);
+    }
+  }
+
+  @Test
+  void aLinkThatIsSwappedInDoesNotRedirectATraversal() throws Exception {
+    String outside = root + "-outside";
+    alice.files().createDirectories(outside + "/0/secret", 0755);
+    byte[] secret = "secret".getBytes(StandardCharsets.UTF_8);
+    Contents.write(alice.files(), outside + "/0/0", secret);
+    alice.files().createSymbolicLink(outside + "/link", outside);
+    String digest = cli.succeed("checksum", outside + "/0/0").split(" ")[0];
+    AtomicBoolean done = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
+      Future<?> swaps =
+          threads.submit(() -> {
+            while (!done.get()) {
+              alice.files().exchange(root + "/1", outside + "/link");
+            }
+            return null;
+          });
+      try {
+        for (int i = 0; i < 15; i++) {
+          for (String command : List.of("find", "du", "ls -R", "checksum -r", "getfacl -R")) {
+            String out = cli.run(List.of((command + " " + root).split(" "))).out();
+            assertFalse(out.contains("secret") || out.contains(digest), command + ": " + out);
+          }
+        }
+      } finally {
+        done.set(true);
+      }
+      swaps.get();
     }
   }
 

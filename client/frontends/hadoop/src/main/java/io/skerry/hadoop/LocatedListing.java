@@ -58,6 +58,18 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
     return next.isPresent();
   }
 
+  /// Hadoop lists whatever has replaced a directory in the meantime.
+  private void enter(TreeEntry directory) throws IOException {
+    try {
+      push(directory.entries());
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.STALE) {
+        throw HadoopExceptions.of(e);
+      }
+      startWalk(directory.status().path());
+    }
+  }
+
   private void visit(TreeEntry entry) throws IOException {
     FileStatus status = entry.status();
     if (!recursive || !(status.isDirectory() || status.isSymbolicLink())) {
@@ -66,7 +78,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
     }
     try {
       if (status.isDirectory()) {
-        push(HadoopExceptions.call(entry::entries));
+        enter(entry);
       } else {
         startWalk(status.path());
       }

@@ -16,6 +16,7 @@ public interface TreeEntry {
   Optional<List<ContentLocation>> locations();
 
   /// Returns this directory's entries in byte order of their names, as of some time since the walk
-  /// started. Fails like [FileSystem#list] and its iterator.
+  /// started. Fails like [FileSystem#list] and its iterator, and with STALE if the directory or an
+  /// ancestor has been replaced.
   Iterator<TreeEntry> entries() throws SkerryException;
 }

@@ -8,6 +8,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,16 +65,18 @@ public final class ChecksumCommand extends PathCommand {
       TreeVisitor.Visitor add =
           (entry, depth) -> {
             if (entry.isRegular()) {
-              digests.add(reportingInOrder(() -> read(files, entry.path())));
+              digests.add(reportingInOrder(() -> read(files, entry)));
             }
           };
       new TreeVisitor(this, Integer.MAX_VALUE, add).walk(files, start);
     }
   }
 
-  private OrderedPrefetcher.Continuation read(FileSystem files, String path) throws IOException {
+  private OrderedPrefetcher.Continuation read(FileSystem files, FileStatus file)
+      throws IOException {
+    String path = file.path();
     try {
-      String digest = digest(files, path);
+      String digest = digest(files, PinnedPath.of(file));
       return () -> report(path, digest);
     } catch (SkerryException e) {
       // If the metadata service responds, only this file's data is unreadable.

@@ -7,6 +7,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.TreeUsage;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.transfer.tree.IdSet;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -131,7 +132,8 @@ public final class DiskUsageCommand extends PathCommand {
   private void sumOnServer(FileSystem files, FileStatus start) throws IOException {
     IdSet inodes = countedIn(start);
     TreeUsage sum =
-        files.usage(start.path(), LinkPolicy.NO_FOLLOW, inode -> countLinks || inodes.add(inode));
+        files.usage(
+            PinnedPath.of(start), LinkPolicy.NO_FOLLOW, inode -> countLinks || inodes.add(inode));
     print(start.path(), new Usage(sum.bytes(), sum.blocks(), sum.files()));
     if (sum.inaccessible() > 0) {
       // The server only counts these directories; a traversal reports their names.

@@ -5,6 +5,7 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
+import io.skerry.client.spi.PinnedPath;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -38,20 +39,20 @@ public final class GetAclCommand extends PathCommand {
   }
 
   private void show(FileSystem files, RemotePath path) throws IOException {
-    showEntry(files, path.path());
+    showEntry(files, path.path(), path.path());
     if (recursive) {
       TreeVisitor.Visitor show =
           (status, depth) -> {
             if (depth > 0 && !status.isSymbolicLink()) {
-              showEntry(files, status.path());
+              showEntry(files, status.path(), PinnedPath.of(status));
             }
           };
       new TreeVisitor(this, Integer.MAX_VALUE, show).walk(files, files.stat(path.path()));
     }
   }
 
-  private void showEntry(FileSystem files, String path) throws IOException {
-    FileAcls acls = files.attributes().acl(path);
+  private void showEntry(FileSystem files, String path, String target) throws IOException {
+    FileAcls acls = files.attributes().acl(target);
     if (json) {
       printJson(
           new Result(

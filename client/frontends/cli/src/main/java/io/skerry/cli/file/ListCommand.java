@@ -7,6 +7,7 @@ import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.json.Json;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.tree.RowSpool;
@@ -173,11 +174,11 @@ public final class ListCommand extends PathCommand {
     }
     boolean deferred = byTime || bySize || reverse || (!json && (detailed || allocated));
     Columns columns = new Columns();
-    // A row consists of the sort key, the name if it is a subdirectory to list, and the columns.
+    // A row consists of the sort key, INODE/NAME if it is a subdirectory to list, and the columns.
     Consumer<List<String>> print =
         row -> {
           if (!row.get(1).isEmpty()) {
-            level.names.add(List.of(row.get(1)));
+            level.names.add(List.of(row.get(1).split("/", 2)));
           }
           columns.print(row.subList(2, row.size()));
         };
@@ -202,7 +203,7 @@ public final class ListCommand extends PathCommand {
       if (all || !entry.name().startsWith(".")) {
         List<String> row = new ArrayList<>();
         row.add(sortKey(entry) + HexFormat.of().toHexDigits(index));
-        row.add(recursive && entry.isDirectory() ? entry.name() : "");
+        row.add(recursive && entry.isDirectory() ? entry.inode() + "/" + entry.name() : "");
         row.addAll(columns.format(entry, entry.name()));
         rows.accept(row);
       }
@@ -286,8 +287,12 @@ public final class ListCommand extends PathCommand {
     Optional<Subdirectory> next(FileSystem files) {
       while (remaining.hasNext()
           && prefetched.size() < (pagesAhead < MAX_PAGES_AHEAD ? PAGES_AHEAD : 1)) {
-        String child = (path.equals("/") ? "" : path) + '/' + remaining.next().getFirst();
-        FutureTask<DirectoryListing> listing = new FutureTask<>(() -> files.list(child));
+        List<String> entry = remaining.next();
+        long inode = Long.parseLong(entry.getFirst());
+        String child = (path.equals("/") ? "" : path) + '/' + entry.getLast();
+        FutureTask<DirectoryListing> listing =
+            new FutureTask<>(
+                () -> files.list(path.equals("/") ? child : PinnedPath.of(child, inode)));
         Thread.ofPlatform().daemon().name("fetch").start(listing);
         prefetched.add(new Subdirectory(child, listing));
         pagesAhead++;

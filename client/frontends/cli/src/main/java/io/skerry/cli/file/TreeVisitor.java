@@ -4,6 +4,7 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.TreeEntry;
+import io.skerry.client.spi.PinnedPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -46,7 +47,7 @@ public record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
     if (enter(stack, start)) {
       command.runEntry(() ->
           stack.getLast().children =
-              files.walk(start.path(), maxDepth, /* withLocations= */ false));
+              files.walk(PinnedPath.of(start), maxDepth, /* withLocations= */ false));
     }
     while (!stack.isEmpty() && command.canPrint()) {
       if (hasNext(stack.getLast())) {

@@ -4,6 +4,7 @@ import io.skerry.client.ContentLocation;
 import io.skerry.client.FileStatus;
 import io.skerry.client.TreeEntry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.time.Timers;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Prefetches the first pages of the directories that a depth-first traversal will visit next (ADR
 /// 0031). Prefetching stops when the caller stops iterating.
+///
+/// Each subdirectory is listed under the inode that its parent's listing showed. Replacing it or an
+/// ancestor, for example with a symbolic link, therefore fails with STALE.
 public final class TreeWalk {
   static final int MAX_CALLS = 16;
   static final int MAX_PAGES = 1_024;
@@ -87,13 +91,14 @@ public final class TreeWalk {
   /// Queues the subdirectories in a page for prefetching.
   ///
   /// @param first index of the page's first entry in its directory
-  private synchronized void queueSubdirectories(long[] position, long first, DirectoryPage page) {
+  private synchronized void queueSubdirectories(long[] position, long first, DirectoryPage page)
+      throws SkerryException {
     long index = first;
     for (FileStatus entry : page.entries()) {
       if (entry.isDirectory() && position.length + 1 < levels) {
         long[] child = childPosition(position, index);
         if (!prefetches.containsKey(child)) {
-          queued.put(child, entry.path());
+          queued.put(child, pinned(entry));
           int bytes = ENTRY_BYTES + entry.path().length() + Long.BYTES * child.length;
           while (queued.size() > MAX_QUEUED_BYTES / bytes) {
             queued.pollLastEntry(); // it will be listed on demand
@@ -103,6 +108,11 @@ public final class TreeWalk {
       index++;
     }
     startPrefetches();
+  }
+
+  private static String pinned(FileStatus directory) throws SkerryException {
+    RemotePath path = RemotePath.parse(directory.path());
+    return path.names().isEmpty() ? directory.path() : path.expecting(directory.inode()).text();
   }
 
   /// Returns how many times an entry of this directory counts toward the limits.
@@ -206,7 +216,7 @@ public final class TreeWalk {
     @Override
     public Iterator<TreeEntry> entries() throws SkerryException {
       parent.trimAncestors();
-      return new Entries(parent, childPosition(parent.position, index), status.path());
+      return new Entries(parent, childPosition(parent.position, index), pinned(status));
     }
   }
 
@@ -243,7 +253,7 @@ public final class TreeWalk {
       }
     }
 
-    private void addPage(DirectoryPage page) {
+    private void addPage(DirectoryPage page) throws SkerryException {
       queueSubdirectories(position, count, page);
       for (FileStatus status : page.entries()) {
         remaining.add(new Entry(this, count++, status, page));

@@ -144,7 +144,9 @@ final class TreeWalkTest {
   /// @param widths number of entries per directory at each depth
   private Iterator<TreeEntry> walk(int levels, Executor threads, int... widths)
       throws SkerryException {
-    return new TreeWalk((path, after) -> page(path, after, widths), levels, threads).begin("");
+    return new TreeWalk(
+            (path, after) -> page(path.split("\0", 2)[0], after, widths), levels, threads)
+        .begin("");
   }
 
   private DirectoryPage page(String path, String after, int... widths) throws SkerryException {
@@ -179,7 +181,7 @@ final class TreeWalkTest {
         time,
         0,
         Optional.empty(),
-        0,
+        1,
         0,
         false,
         false,
