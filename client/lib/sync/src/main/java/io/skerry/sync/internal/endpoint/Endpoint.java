@@ -2,6 +2,7 @@ package io.skerry.sync.internal.endpoint;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,6 +101,11 @@ public interface Endpoint extends Closeable {
   ///
   /// @throws StaleEntryException if the path is not a directory
   Map<String, Entry> list(String directory) throws IOException;
+
+  /// Returns the names of [#list], which may be cheaper than the entries.
+  default Collection<String> names(String directory) throws IOException {
+    return list(directory).keySet();
+  }
 
   /// Returns the mode, group and ACLs of an entry or the root, as attributes that [have an
   /// owner][Attributes#hasOwner]. It may be empty if there is no ACL. A cluster accepts the result

@@ -1,14 +1,14 @@
 package io.skerry.sync.internal.engine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.RuleText;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.transfer.IgnorePattern;
 import java.io.IOException;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// takes precedence, and within a file a later line. Thread-safe.
 public final class IgnoreRules {
   /// Limits the files that apply to one path together, and thereby the time to match it.
-  private static final int MAX_BYTES = 128 << 10;
+  private static final int MAX_BYTES = RuleText.MAX_BYTES;
 
   /// Limits the files of the whole tree, and thereby memory and the time to read them.
   private static final long MAX_TOTAL_BYTES = 8 << 20;
@@ -61,7 +61,7 @@ public final class IgnoreRules {
   private final Map<String, Level> levels = new ConcurrentHashMap<>();
   private final AtomicLong totalBytes = new AtomicLong();
 
-  /// @param source returns the texts of a directory's ignore file and of its conflict copies
+  /// @param source returns the texts of a directory's ignore files
   IgnoreRules(Parallel.Function<String, List<String>> source) {
     this.source = source;
   }
@@ -75,20 +75,21 @@ public final class IgnoreRules {
     if (!entry.isFile() || entry.size() > MAX_BYTES) {
       throw new IOException("must be a readable regular file of at most 128 KiB");
     }
-    return new String(ContentHasher.readAll(endpoint, path, entry), UTF_8);
+    return RuleText.decode(ContentHasher.readAll(endpoint, path, entry));
   }
 
   /// Returns whether a line is a rule, rather than blank, a comment, malformed, or a path with a
   /// `.` or `..` that never matches.
   public static boolean isRule(String line) {
     return line.lines().toList().equals(List.of(line))
+        && !RuleText.hasWindowsSeparator(line)
         && !parse(line).isEmpty()
         && Arrays.stream(line.split("/", -1)).noneMatch(name -> name.matches("!?\\.\\.?"));
   }
 
   private static List<Rule> parse(String text) {
     List<Rule> rules = new ArrayList<>();
-    for (String line : text.replaceFirst("^\\x{FEFF}", "").lines().toList()) {
+    for (String line : composed(text).lines().toList()) {
       boolean deletable = line.startsWith(DELETABLE_PREFIX);
       Verdict verdict = deletable ? Verdict.DELETABLE : Verdict.IGNORED;
       IgnorePattern.parse(deletable ? line.substring(DELETABLE_PREFIX.length()) : line)
@@ -96,6 +97,11 @@ public final class IgnoreRules {
           .ifPresent(rules::add);
     }
     return rules;
+  }
+
+  /// An editor and a disk may spell an accented letter differently.
+  private static String composed(String text) {
+    return Normalizer.normalize(text, Normalizer.Form.NFC);
   }
 
   /// Judges an entry by itself, without regard to its ancestors. It is deletable only if no plain
@@ -110,7 +116,7 @@ public final class IgnoreRules {
     if (nearest.bytes() == 0) {
       return Verdict.NONE;
     }
-    IgnorePattern.Candidate candidate = new IgnorePattern.Candidate(path, directory);
+    IgnorePattern.Candidate candidate = new IgnorePattern.Candidate(composed(path), directory);
     Verdict result = Verdict.NONE;
     boolean plain = false;
     for (Level level = nearest; level != null; level = level.parent()) {

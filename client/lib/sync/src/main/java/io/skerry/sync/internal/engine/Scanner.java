@@ -210,6 +210,9 @@ final class Scanner {
           && !pair.local().storesLinks()) {
         return Entry.ignored("skipped, because this disk cannot store symbolic links");
       }
+      if (side == Side.LOCAL && observed.isFile() && !observed.sameVersion(agreed)) {
+        selection.requireValidIfRules(path);
+      }
       observer.observe(path, observed);
       return tracker.unsettled().getOrDefault(path, observed);
     } catch (IOException e) {

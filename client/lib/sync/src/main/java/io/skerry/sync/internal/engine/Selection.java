@@ -21,43 +21,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /// Decides which paths are synchronized: first by the selected subtrees, then by the device's own
 /// rules, then by the ignore files on the local side. It reads each file once, so an instance
 /// serves one scan. Thread-safe.
 final class Selection {
+  private static final Pattern ADDED_EXTENSIONS = Pattern.compile("(?i)(\\.txt){0,2}\\.?");
+
   private final PairContext pair;
   private final String deviceText;
   private final IgnoreRules device;
   private final IgnoreRules foldedDevice;
 
-  /// The conflict copies of ignore files.
-  private final Set<String> copies;
-
   /// A path is ignored if any of these versions says so.
   private final List<IgnoreRules> shared = new ArrayList<>();
 
-  private Selection(PairContext pair, String deviceText, Set<String> copies) {
+  private Selection(PairContext pair, String deviceText) {
     this.pair = pair;
     this.deviceText = deviceText;
     this.device = new IgnoreRules(directory -> List.of(directory.isEmpty() ? deviceText : ""));
     this.foldedDevice =
         new IgnoreRules(
             directory -> List.of(directory.isEmpty() ? FileNames.foldPath(deviceText) : ""));
-    this.copies = copies;
   }
 
   /// Returns the selection that is in effect.
   static Selection read(PairContext pair) throws IOException {
     if (pair.options().ignoreFile().isEmpty()) {
-      return new Selection(pair, "", Set.of());
+      return new Selection(pair, "");
     }
-    Set<String> copies = new HashSet<>(pair.state().conflictCopies());
-    copies.addAll(pair.state().properties(ConflictRegistry.LOCAL_COPIES).keySet());
-    copies.removeIf(path -> !isIgnoreFile(pair.options(), path));
-    return new Selection(pair, pair.local().deviceRules(), copies).replacing(Map.of());
+    return new Selection(pair, pair.local().deviceRules()).replacing(Map.of());
   }
 
   /// Returns the selection that other texts of some ignore files would yield.
@@ -74,7 +71,7 @@ final class Selection {
 
   /// Returns a selection that excludes whatever this one or `other` does.
   Selection and(Selection other) {
-    Selection both = new Selection(pair, deviceText, copies);
+    Selection both = new Selection(pair, deviceText);
     both.shared.addAll(shared);
     both.shared.addAll(other.shared);
     return both;
@@ -82,11 +79,10 @@ final class Selection {
 
   private Selection view(Map<String, String> texts, UnaryOperator<String> location) {
     Map<String, Set<String>> known = new HashMap<>();
-    for (Set<String> paths : List.of(copies, texts.keySet())) {
-      paths.forEach(
-          path -> known.computeIfAbsent(TreePath.parent(path), at -> new HashSet<>()).add(path));
+    for (String path : texts.keySet()) {
+      known.computeIfAbsent(TreePath.parent(path), at -> new HashSet<>()).add(path);
     }
-    Selection view = new Selection(pair, deviceText, copies);
+    Selection view = new Selection(pair, deviceText);
     if (!pair.options().ignoreFile().isEmpty()) {
       view.shared.add(
           new IgnoreRules(at -> {
@@ -99,23 +95,27 @@ final class Selection {
 
   private List<String> readTexts(String directory, Set<String> known, Map<String, String> replaced)
       throws IOException {
-    String main = TreePath.child(directory, pair.options().ignoreFile());
-    List<String> texts = new ArrayList<>(readText(main, replaced));
-    Set<String> others = new HashSet<>(known);
-    if (!texts.equals(List.of(""))
-        && pair.state().base(main).local().isAbsent()
-        && pair.local().stat(main).isFile()) {
-      pair.local()
-          .list(directory)
-          .keySet()
-          .forEach(it -> others.add(TreePath.child(directory, it)));
-    }
-    for (String path : others) {
-      if (!path.equals(main) && isIgnoreFile(pair.options(), path)) {
-        texts.addAll(readText(path, replaced));
+    Set<String> files = new TreeSet<>(known);
+    // A listing can miss a file that an editor is replacing.
+    files.add(TreePath.child(directory, pair.options().ignoreFile()));
+    for (String name : localNames(directory)) {
+      if (isIgnoreFile(pair.options(), name)) {
+        files.add(TreePath.child(directory, name));
       }
     }
+    List<String> texts = new ArrayList<>();
+    for (String path : files) {
+      texts.addAll(readText(path, replaced));
+    }
     return texts;
+  }
+
+  private Collection<String> localNames(String directory) throws IOException {
+    try {
+      return pair.local().names(directory);
+    } catch (StaleEntryException e) {
+      return List.of(); // Only the other side has this directory.
+    }
   }
 
   private List<String> readText(String path, Map<String, String> replaced) throws IOException {
@@ -158,9 +158,14 @@ final class Selection {
     }
   }
 
-  /// Returns whether `path` is an ignore file or a conflict copy of one.
+  /// Returns whether `path` is an ignore file or a conflict copy of one. Windows ignores the case
+  /// of the name, and Notepad appends an extension that Explorer hides.
   static boolean isIgnoreFile(SyncOptions options, String path) {
-    return TreePath.name(path).equals(options.ignoreFile())
+    String name = TreePath.name(path);
+    String expected = options.ignoreFile();
+    return (!expected.isEmpty()
+            && name.regionMatches(/* ignoreCase= */ true, 0, expected, 0, expected.length())
+            && ADDED_EXTENSIONS.matcher(name.substring(expected.length())).matches())
         || ConflictName.original(path).filter(it -> isIgnoreFile(options, it)).isPresent();
   }
 
@@ -198,6 +203,13 @@ final class Selection {
     Optional<String> original = ConflictName.original(path);
     return verdict(path, entry).excludes()
         && (original.isEmpty() || excludes(original.get(), entry));
+  }
+
+  /// Keeps an ignore file that cannot be read from reaching, and stopping, the other devices.
+  void requireValidIfRules(String path) throws IOException {
+    if (isIgnoreFile(pair.options(), path)) {
+      var unused = readText(path, Map.of());
+    }
   }
 
   /// Returns whether an excluded entry owes that to an ignore file, which others can change.

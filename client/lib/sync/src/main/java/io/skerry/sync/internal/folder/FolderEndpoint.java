@@ -10,16 +10,17 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.RuleText;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +38,6 @@ public final class FolderEndpoint implements Endpoint {
 
   /// The file in the state directory that holds the device's own ignore rules.
   public static final String RULES_FILE = "ignore";
-
-  private static final int MAX_RULE_BYTES = 128 << 10;
 
   /// A file that is open for writing is quiet when it has not changed for this long.
   private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
@@ -203,8 +202,7 @@ public final class FolderEndpoint implements Endpoint {
   public String deviceRules() throws IOException {
     StringBuilder rules = new StringBuilder();
     backend.ignoredNames().stream().sorted().forEach(name -> rules.append("(?d)" + name + "\n"));
-    // A byte order mark is accepted only at the start.
-    return rules + readRules(root).replaceFirst("^\\x{FEFF}", "");
+    return rules + readRules(root);
   }
 
   /// Returns the text of a folder's [#RULES_FILE]; empty if there is none.
@@ -213,10 +211,15 @@ public final class FolderEndpoint implements Endpoint {
     if (Files.notExists(file)) {
       return "";
     }
-    if (!Files.isRegularFile(file) || Files.size(file) > MAX_RULE_BYTES) {
+    if (!Files.isRegularFile(file) || Files.size(file) > RuleText.MAX_BYTES) {
       throw new IOException(file + ": must be a readable regular file of at most 128 KiB");
     }
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    byte[] bytes = Files.readAllBytes(file);
+    try {
+      return RuleText.decode(bytes);
+    } catch (IOException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
+    }
   }
 
   @Override
@@ -240,6 +243,11 @@ public final class FolderEndpoint implements Endpoint {
   @Override
   public Map<String, Entry> list(String directory) throws IOException {
     return tree == null && directory.isEmpty() ? Map.of() : tree(directory).list(directory);
+  }
+
+  @Override
+  public Collection<String> names(String directory) throws IOException {
+    return tree == null ? List.of() : tree.names(directory);
   }
 
   @Override

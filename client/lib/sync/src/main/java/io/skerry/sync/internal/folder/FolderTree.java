@@ -255,6 +255,14 @@ final class FolderTree {
     }
   }
 
+  List<String> names(String path) throws IOException {
+    try (Descriptor directory = openDirectory(path)) {
+      return directory.children().stream().map(Descriptor.Child::name).toList();
+    } catch (DiskException e) {
+      throw e.isMissing() ? new StaleEntryException(path) : e;
+    }
+  }
+
   private Entry describeListed(Descriptor directory, String name) throws IOException {
     try {
       return isReserved(name)

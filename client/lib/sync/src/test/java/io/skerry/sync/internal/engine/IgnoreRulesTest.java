@@ -237,6 +237,21 @@ class IgnoreRulesTest extends TwoClientFixture {
     assertPrivate();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ".SkerryIgnore",
+        ".skerryignore.txt",
+        ".SKERRYIGNORE.TXT",
+        ".skerryignore.txt.txt"
+      })
+  void theNamesThatWindowsGivesTheFileApply(String name) throws IOException {
+    protectSecret(name, ".env\r\n");
+    cluster.delete(name);
+    assertEquals(List.of("EXPOSED d/.env"), problems(laptop.trySync()));
+    assertPrivate();
+  }
+
   @Test
   void hostilePatternsDoNotStallAPass() {
     String pattern = "*a".repeat(40) + "*b";

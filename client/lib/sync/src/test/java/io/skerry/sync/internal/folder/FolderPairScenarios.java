@@ -14,6 +14,7 @@ import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.state.SyncState;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The engine between two real folders.
@@ -100,6 +102,37 @@ abstract class FolderPairScenarios {
     assertEquals("600", remote.shell("stat -c %a d/f"));
     local.shell("rm d/f");
     assertEquals(List.of(), sync().problems());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"\ufeffRésumé\r\n", "a\r\n\ufeffRésumé \r\n", "a\rRésumé", "Re\u0301sume\u0301"})
+  void rulesMeanTheSameInEveryFormOfUtf8(String rules) throws Exception {
+    local.write("Résumé", "secret");
+    local.write(".skerryignore", rules);
+    assertEquals(List.of(), sync().problems());
+    assertEquals("d g", remote.shell("echo *"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UTF-16, d/key, is not UTF-8 text",
+    "UTF-16LE, d/key, is not UTF-8 text",
+    "windows-1252, d/key Résumé, is not UTF-8 text",
+    "UTF-8, d\\key, line 1 has a backslash",
+    "UTF-8, d\\*, line 1 has a backslash"
+  })
+  void nothingIsUploadedUnderRulesThatCouldBeMisread(String charset, String rule, String cause)
+      throws Exception {
+    local.write("d/key", "secret");
+    local.write("new", "public");
+    Files.writeString(local.root.resolve(".skerryignore"), rule + "\r\n", Charset.forName(charset));
+    SyncReport report = sync();
+    assertEquals(0, report.uploaded().changes());
+    assertTrue(report.problems().toString().contains(".skerryignore: " + cause), report::toString);
+    local.write(".skerryignore", "d/key");
+    assertEquals(List.of(), sync().problems());
+    assertEquals("d/f new", remote.shell("echo d/* n*"));
   }
 
   @Test
