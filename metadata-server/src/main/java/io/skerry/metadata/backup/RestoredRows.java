@@ -70,20 +70,17 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       // Other backups may need chunks that were already unreferenced when this one was taken.
       case BACKUP -> completedIfRestored((Backup) row);
       // An unreferenced chunk may have been deleted after the backup.
-      case CHUNK ->
-          Optional.of((Chunk) row)
-              .filter(r -> r.liveBytes() != 0)
-              .map(RestoredRows::withoutRetainedReplicas);
+      case CHUNK -> ifReferenced((Chunk) row);
       case MIRROR -> Optional.of(((Mirror) row).restored(GAP));
       case MIRROR_PARTNER, HANDOVERS, SITE_NAME -> Optional.of(row);
       // Tokens may have been used or revoked after the backup.
       case TOKEN -> Optional.empty();
-      case REVOCATION_HISTORY, IMPORTED_PROVIDER_ACCOUNT -> Optional.of(row);
+      case REVOCATION_HISTORY, WITHDRAWAL, WITHDRAWAL_INDEX, WITHDRAWAL_MARK -> Optional.of(row);
       case CREDENTIAL -> Optional.of(row).filter(RestoredRows::isLongLived);
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
           Optional.empty();
       case TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE, WRITE_DELEGATIONS -> Optional.empty();
-      case EXTERNAL_STORE, IDENTITY_PROVIDER -> Optional.of(row);
+      case EXTERNAL_STORE, IDENTITY_PROVIDER, IMPORTED_PROVIDER_ACCOUNT -> Optional.of(row);
       // The original cluster may still use the token, and a provider treats reuse as theft.
       case PROVIDER_ACCOUNT -> Optional.of(((ProviderAccount) row).withRefreshToken(""));
       // No worker will finish the upload. The object, if any, is deleted as unknown.
@@ -105,6 +102,10 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
       case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);
     };
+  }
+
+  private static Optional<Row> ifReferenced(Chunk chunk) {
+    return chunk.liveBytes() == 0 ? Optional.empty() : Optional.of(withoutRetainedReplicas(chunk));
   }
 
   private static Optional<Row> advanced(Counter counter) {

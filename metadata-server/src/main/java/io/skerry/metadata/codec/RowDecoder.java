@@ -133,6 +133,9 @@ import io.skerry.proto.stored.UploadPartRow;
 import io.skerry.proto.stored.UsedInodesRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
+import io.skerry.proto.stored.WithdrawalIndexRow;
+import io.skerry.proto.stored.WithdrawalMarkRow;
+import io.skerry.proto.stored.WithdrawalRow;
 import io.skerry.proto.stored.WriteDelegationsRow;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
@@ -232,6 +235,9 @@ final class RowDecoder {
       case RECENT_REVOCATIONS -> RollbackRows.recent(RecentRevocationsRow.parseFrom(body));
       case ROLLBACK -> RollbackRows.rollback(RollbackRow.parseFrom(body));
       case PARTNER_TOKEN -> RollbackRows.partnerToken(PartnerTokenRow.parseFrom(body));
+      case WITHDRAWAL -> WithdrawalRows.withdrawal(WithdrawalRow.parseFrom(body));
+      case WITHDRAWAL_INDEX -> WithdrawalRows.index(WithdrawalIndexRow.parseFrom(body));
+      case WITHDRAWAL_MARK -> WithdrawalRows.mark(WithdrawalMarkRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));

@@ -34,6 +34,7 @@ public final class RootGroupCache {
   private final InstantSource clock;
   private final TableChanges changes = new TableChanges();
   private final CachedScans scans = new CachedScans(changes);
+  private final WithdrawnShares shares = new WithdrawnShares();
   private volatile @Nullable RootGroupSnapshot cached;
   private volatile long confirmedAtNanos;
 
@@ -105,7 +106,8 @@ public final class RootGroupCache {
     if (previous != null && isValidAt(previous, view.index())) {
       return previous;
     }
-    RootGroupSnapshot snapshot = new RootGroupSnapshot(view.index(), scans.readerOf(view));
+    RootGroupSnapshot snapshot =
+        new RootGroupSnapshot(view.index(), scans.readerOf(view), shares.catchUp(view));
     cached = snapshot;
     return snapshot;
   }

@@ -108,6 +108,7 @@ public final class RootGroupSnapshot {
   private final Optional<ActiveMasterKey> masterKey;
   private final List<JobPause> pauses;
   private final Rollback rollback;
+  private final WithdrawnShares withdrawnShares;
   private final Optional<Secret> caKey;
   private final Optional<Secret> caCertificate;
   private final long caRetirementMillis;
@@ -119,6 +120,11 @@ public final class RootGroupSnapshot {
   private volatile Optional<TrustBundle> trust = Optional.empty();
 
   public RootGroupSnapshot(long index, StateReader state) {
+    this(index, state, new WithdrawnShares().catchUp(state));
+  }
+
+  RootGroupSnapshot(long index, StateReader state, WithdrawnShares withdrawnShares) {
+    this.withdrawnShares = withdrawnShares;
     this.index = index;
     cluster = state.get(ClusterIdentity.singletonKey());
     mapVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
@@ -127,9 +133,6 @@ public final class RootGroupSnapshot {
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
     siteName = state.get(SiteName.singletonKey());
     provider = state.get(IdentityProvider.singletonKey());
-    all(state, ProviderAccount.all()).stream()
-        .filter(row -> !row.user().isEmpty())
-        .forEach(row -> providerAccounts.put(row.user(), row));
     loadRevocations(state, accounts);
     all(state, LinkedAccount.all()).forEach(this::addLinked);
     accessExchanges = List.copyOf(all(state, AccessExchange.all()));
@@ -186,6 +189,9 @@ public final class RootGroupSnapshot {
       credentials.put(row.id(), row);
       workloadsByUser.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row);
     }
+    all(state, ProviderAccount.all()).stream()
+        .filter(row -> !row.user().isEmpty())
+        .forEach(row -> providerAccounts.put(row.user(), row));
     all(state, ImportedProviderAccount.all())
         .forEach(row -> importedProviderAccounts.put(row.user(), row));
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
@@ -484,6 +490,12 @@ public final class RootGroupSnapshot {
 
   public boolean isCredentialRevoked(String id) {
     return revokedCredentialIds.contains(id);
+  }
+
+  /// Returns whether the withdrawal log names a share, in constant time. The result may include
+  /// withdrawals that are later than this snapshot.
+  public boolean isShareWithdrawn(long id) {
+    return withdrawnShares.contains(id);
   }
 
   /// Returns the user name, or the numeric uid if it is unknown.

@@ -103,7 +103,10 @@ public enum Table {
   MENTIONED_ID(150),
   MENTION_SCAN(151),
   BUCKET_NAME(152),
-  RESERVED_BYTES(130);
+  RESERVED_BYTES(130),
+  WITHDRAWAL(160),
+  WITHDRAWAL_INDEX(161),
+  WITHDRAWAL_MARK(162);
 
   private static final List<Table> ALL = List.of(values());
 

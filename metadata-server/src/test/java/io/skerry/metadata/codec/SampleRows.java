@@ -120,6 +120,11 @@ import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.model.store.Pack;
+import io.skerry.metadata.model.withdrawal.AccessFact;
+import io.skerry.metadata.model.withdrawal.Withdrawal;
+import io.skerry.metadata.model.withdrawal.WithdrawalIndex;
+import io.skerry.metadata.model.withdrawal.WithdrawalMark;
+import io.skerry.metadata.model.withdrawal.WithdrawalPosition;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
@@ -354,6 +359,23 @@ public final class SampleRows {
               List.of(new RevocationEntry(77, 1, true, "a")),
               List.of(new RevocationEntry(78, 2, false, "b"))),
           new PartnerToken("m", "dA=="),
+          new WithdrawalIndex(new AccessFact.Membership("a", "g", false).subject(), 5),
+          new WithdrawalMark(WithdrawalMark.merged(77), new WithdrawalPosition(77, 5)),
+          withdrawal(new AccessFact.ShareEnded(-9)),
+          withdrawal(new AccessFact.CredentialEnded("00ff", "a", 9, true, "00ee")),
+          withdrawal(new AccessFact.UserRevoked("a", 9)),
+          withdrawal(new AccessFact.Account(true, "g", -2, false)),
+          withdrawal(new AccessFact.Membership("a", "g", true)),
+          withdrawal(new AccessFact.Impersonation("a", List.of(new IdRange(1, -2)))),
+          withdrawal(new AccessFact.Grant(3, "n", true, "g", NamespaceRole.READER)),
+          withdrawal(new AccessFact.Links(3, "n", true)),
+          withdrawal(new AccessFact.NodeRevoked("s1", 9)),
+          withdrawal(
+              new AccessFact.ProviderClaims(
+                  "a", "p", ProviderAccount.Standing.BLOCKED, List.of("v"))),
+          withdrawal(new AccessFact.ProviderRule("v", Role.USER, "g", true)),
+          withdrawal(new AccessFact.Provider("i", "c", "v")),
+          withdrawal(new AccessFact.KeyChange("c")),
           new Reencryption(3, 12, 1, new Reencryption.Unscanned(4, 5), 6, 7, 8, 9),
           new PendingReencryption(3, new InodeId(17), 5, "x"),
           new FileKey(3, 14, new WrappedKey(7, new byte[] {2}), 0, true, 12),
@@ -789,4 +811,9 @@ public final class SampleRows {
           new LockFence(77, 9, 3, new InodeId(17), 2));
 
   private SampleRows() {}
+
+  private static Withdrawal withdrawal(AccessFact fact) {
+    return new Withdrawal(
+        new WithdrawalPosition(77, fact.subject().kind().number()), 8, true, fact);
+  }
 }

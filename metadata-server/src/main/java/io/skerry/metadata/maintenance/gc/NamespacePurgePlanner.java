@@ -66,7 +66,7 @@ public final class NamespacePurgePlanner {
       // Not part of a namespace.
       case LINKED_ACCOUNT, MENTION_SCAN -> false;
       case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;
-      case SITE_NAME -> false;
+      case SITE_NAME, WITHDRAWAL, WITHDRAWAL_INDEX, WITHDRAWAL_MARK -> false;
       case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, ACTIVITY, USER_GROUP -> false;
       case TIMELINE, RECENT_REVOCATIONS, ROLLBACK, PARTNER_TOKEN -> false;
       case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_CREDENTIAL -> false;

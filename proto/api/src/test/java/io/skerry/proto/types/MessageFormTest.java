@@ -46,6 +46,7 @@ import io.skerry.proto.stored.Locations;
 import io.skerry.proto.stored.Log;
 import io.skerry.proto.stored.Rollback;
 import io.skerry.proto.stored.Rows;
+import io.skerry.proto.stored.Withdrawal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,7 @@ final class MessageFormTest {
           SyncJobServiceOuterClass.getDescriptor(),
           RollbackServiceOuterClass.getDescriptor(),
           Rollback.getDescriptor(),
+          Withdrawal.getDescriptor(),
           PeerServiceOuterClass.getDescriptor(),
           AttributeServiceOuterClass.getDescriptor(),
           BackupServiceOuterClass.getDescriptor(),
