@@ -87,7 +87,7 @@ class TreeCommandsTest {
     byte[] secret = "secret".getBytes(StandardCharsets.UTF_8);
     Contents.write(alice.files(), outside + "/0/0", secret);
     alice.files().createSymbolicLink(outside + "/link", outside);
-    String digest = cli.succeed("checksum", outside + "/0/0").split(" ")[0];
+    String digest = cli.succeed("checksum", outside + "/0/0").split(" ", 2)[0];
     AtomicBoolean done = new AtomicBoolean();
     try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
       Future<?> swaps =
