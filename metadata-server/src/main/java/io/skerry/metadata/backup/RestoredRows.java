@@ -92,15 +92,14 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
       case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
       case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME, ACTIVITY -> Optional.of(row);
-      case LINKED_ACCOUNT, ACCESS_EXCHANGE, MENTIONED_ID, MENTION_SCAN, BUCKET_NAME ->
-          Optional.of(row);
+      case LINKED_ACCOUNT, ACCESS_EXCHANGE, MENTIONED_ID, MENTION_SCAN -> Optional.of(row);
       case RELOCATION -> Optional.of(Relocation.started(((Relocation) row).namespace(), 1));
       case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
       case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
       case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
       case REVOKED_CREDENTIAL, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
-      case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER -> Optional.of(row);
+      case MULTIPART_UPLOAD, UPLOAD_PART, DELETE_MARKER, BUCKET_NAME -> Optional.of(row);
     };
   }
 
