@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -179,6 +180,7 @@ final class ReleasedDataTest {
     try (var entries = Files.list(sample.folder())) {
       assertEquals(3, entries.count());
     }
+    assertFalse(Files.exists(sample.folder().resolve(".skerry-sync/state.db")));
   }
 
   private static void assertOfflineReplica(Sample sample, Skerry client) throws Exception {

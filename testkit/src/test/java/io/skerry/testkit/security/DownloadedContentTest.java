@@ -83,8 +83,9 @@ final class DownloadedContentTest {
   }
 
   @Test
-  void anotherUsersSyncStateIsRefusedAndLeftAsItIs() throws IOException {
+  void aFolderWhoseRulesAreElsewhereIsRefusedAndLeftAsItIs() throws IOException {
     write(bob, "tree/sub/file", "text");
+    run(bob, "sync ignore tree private");
     run(bob, "sync tree @/inbox");
     copy(bob, "tree", "tree");
     for (String line :
@@ -101,33 +102,39 @@ final class DownloadedContentTest {
     }
     Commands.run("diff", "-r", bob.home() + "/tree", alice.home() + "/tree");
 
-    String records = ".local/state/skerry/trusted";
+    String records = ".local/state/skerry/folders";
     Files.createDirectories(alice.home().resolve(records));
     copy(bob, records, records);
     run(alice, "sync conflicts tree");
   }
 
   @Test
-  void ownStateSurvivesACopyButNeitherADownloadNorTampering() throws IOException {
+  void aCopyOfAFolderHasNeitherDeletedFilesNorState() throws IOException {
     write(alice, "mine/file", "text");
+    write(alice, "mine/pay", "secret");
     run(alice, "sync mine @/mine");
-    copy(alice, "mine", "copied");
-    run(alice, "sync conflicts copied");
+    run(alice, "rm @/mine/pay");
+    run(alice, "sync mine @/mine");
+    Commands.run("grep", "-rq", "secret", run(alice, "sync kept mine"));
+    Commands.run("sh", "-c", "! grep -rq -e secret -e mine \"$0\"", alice.home() + "/mine");
 
+    write(alice, "mine/.skerry-sync/kept/as-in-0.1.0", "secret");
     run(alice, "put -r mine @/backup");
-    run(alice, "get -r @/backup downloaded");
-    refused("sync downloaded @/mine", FOREIGN_STATE);
-    refused("get -r -f @/backup/. mine", "reserved for Skerry's own files");
+    run(alice, "put -r mine/.skerry-sync @/backup");
+    assertEquals(remote + "/backup/file", run(alice, "find @/backup -mindepth 1"));
 
-    String settings = "mine/.skerry-sync/settings";
-    write(
-        alice, settings, Files.readString(alice.home().resolve(settings)).replace("/mine", "/bob"));
-    refused("sync confirm mine", FOREIGN_STATE);
+    Commands.run("cp", "-a", alice.home() + "/mine", bob.home().toString());
+    run(bob, "sync mine @/bobs");
+    assertEquals("file", run(bob, "ls -a @/bobs"));
+  }
 
-    Path database = alice.home().resolve("copied/.skerry-sync/state.db");
-    Files.delete(database);
-    Files.createSymbolicLink(database, alice.home().resolve("victim"));
-    refused("sync copied @/mine", FOREIGN_STATE);
+  @Test
+  void getDownloadsNoMarker() throws IOException {
+    run(bob, "mkdir -p @/tree/.skerry-sync/staging");
+    run(alice, "get -r @/tree tree");
+    assertFalse(Files.exists(alice.home().resolve("tree/.skerry-sync")));
+    run(alice, "sync tree @/mine");
+    refused("get -r -f @/tree/. tree", "reserved for Skerry's own files");
   }
 
   @Test

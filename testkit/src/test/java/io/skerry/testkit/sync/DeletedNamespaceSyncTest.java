@@ -90,11 +90,13 @@ class DeletedNamespaceSyncTest {
 
   @ParameterizedTest
   @CsvSource({"BOTH,false", "BOTH,true", "DOWN,true"})
-  void folderKeepsItsFilesIfThePassHasAlreadyBegun(Direction direction, boolean recreate)
-      throws IOException {
+  void folderKeepsItsFilesIfThePassHasAlreadyBegun(
+      Direction direction, boolean recreate, @TempDir Path stateDirectory) throws IOException {
     SyncOptions options = SyncOptions.defaults("test").withDirection(direction);
     Contents.write(admin.files(), "/" + name + "/both", CONTENT);
-    try (Endpoint local = FolderEndpoint.open(directory, DiskBackend.LINUX, "test", _ -> {});
+    try (Endpoint local =
+            FolderEndpoint.open(
+                directory, DiskBackend.LINUX, _ -> stateDirectory, "test", _ -> {});
         Endpoint remote = new ClusterEndpoint(admin, "/" + name);
         SyncState state = SyncState.inMemory()) {
       SyncPair pair = new SyncPair(local, remote, state, options, SyncListener.NONE);

@@ -6,6 +6,7 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -30,12 +31,13 @@ class FolderContractTest extends EndpointContract {
   protected Endpoint newEndpoint() throws IOException {
     Path root =
         switch (disk) {
-          case LINUX, PORTABLE -> temp;
+          case LINUX, PORTABLE -> Files.createDirectory(temp.resolve("folder"));
           case MACOS -> inMemory(Configuration.osX(), "unix");
           case WINDOWS -> inMemory(Configuration.windows(), "acl");
         };
     DiskBackend backend = disk == Disk.LINUX ? DiskBackend.LINUX : DiskBackend.PORTABLE;
-    return FolderEndpoint.open(root, backend, "test", notice -> {});
+    return FolderEndpoint.open(
+        root, backend, _ -> SyncedFolder.stateOf(root), "test", notice -> {});
   }
 
   private static Path inMemory(Configuration system, String view) {

@@ -71,11 +71,14 @@ class SharedFolderSyncTest {
       notices.add(message);
     }
 
+    ProcessEnvironment user() {
+      return new ProcessEnvironment(Map.of(), folder, Path.of(folder + "-home"));
+    }
+
     FolderSync open(FolderSync.Flag... flags) throws IOException {
-      var user = new ProcessEnvironment(Map.of(), folder, Path.of(folder + "-home"));
       var settings =
           new FolderSettings(folder, root, Direction.BOTH, conflicts, List.of(), 0, "test");
-      return FolderSync.open(client, settings, Set.of(flags), this, user);
+      return FolderSync.open(client, settings, Set.of(flags), this, user());
     }
 
     SyncReport attempt() throws IOException {
@@ -175,7 +178,10 @@ class SharedFolderSyncTest {
   void damagedPagesOfTheStateLeadToAUnion(int firstPage) throws IOException {
     alice.save("doc", "alice", 0644);
     alice.sync();
-    Path state = alice.folder.resolve(".skerry-sync/state.db");
+    Path state =
+        FolderSync.keptDirectory(alice.folder, alice.user())
+            .orElseThrow()
+            .resolveSibling("state.db");
     byte[] bytes = Files.readAllBytes(state);
     Arrays.fill(bytes, firstPage * 4096, bytes.length, (byte) 0x5a);
     Files.write(state, bytes);

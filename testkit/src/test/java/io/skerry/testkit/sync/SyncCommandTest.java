@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.localcluster.proxy.Partitions;
-import io.skerry.proto.types.Macs;
 import io.skerry.testkit.cluster.Commands;
 import io.skerry.testkit.cluster.FreePorts;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,6 +60,10 @@ class SyncCommandTest {
     assertEquals(exitCode, result.exitCode(), line + ": " + result);
     assertContains(message, result.err() + result.out());
     return result;
+  }
+
+  private Path state(String folder) {
+    return Path.of(run("sync kept " + folder)).resolveSibling(".").normalize();
   }
 
   private static void assertContains(String part, String text) {
@@ -189,12 +191,8 @@ class SyncCommandTest {
     fails(1, "sync a @/one", "no longer exists; restore it, or use --reset");
     run("sync --reset a @/two");
     assertEquals("1", run("cat @/two/f"));
-    String settings = "a/.skerry-sync/settings";
-    String other = read(settings).split("\n", 2)[1].replace("clusterId=", "clusterId=x");
-    String key = read(".local/state/skerry/trusted/folder-" + read("a/.skerry-sync/id"));
-    byte[] mac =
-        Macs.sign(key.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
-    write(settings, "#" + HexFormat.of().formatHex(mac) + "\n" + other);
+    String settings = state("a").resolve("settings").toString();
+    write(settings, read(settings).replace("clusterId=", "clusterId=x"));
     fails(1, "sync a @/two", "another cluster");
     write(settings, "corrupt");
     run("rm @/two/f");
@@ -280,7 +278,7 @@ class SyncCommandTest {
     run("mv @/one @/other");
     run("mv @/original @/one");
     assertEquals("up to date", run("sync a @/one"));
-    Files.delete(home.resolve("a/.skerry-sync/state.db"));
+    Files.delete(state("a").resolve("state.db"));
     fails(0, "sync a @/one", "files that only one side has deleted return");
   }
 
@@ -294,7 +292,7 @@ class SyncCommandTest {
     run("rm @/later");
     Commands.run("cp", "-a", home + "/backup/.", home + "/a");
 
-    fails(0, "sync a @", "copied or restored");
+    fails(0, "sync a @", "restored from a backup");
     assertEquals("", cli.run(List.of(words("sync a @"))).err());
   }
 
@@ -372,7 +370,9 @@ class SyncCommandTest {
         watch.destroyForcibly();
       }
     }
-    assertFalse(exists("a/.skerry-sync/control"));
+    try (var sockets = Files.list(home.resolve(".local/state/skerry/control"))) {
+      assertEquals(List.of(), sockets.toList());
+    }
     assertFalse(read("log").contains("internal error"), read("log"));
   }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Optional;
 
 /// A local folder that is paired with a cluster directory.
 final class SyncedFolder implements AutoCloseable {
@@ -36,10 +37,15 @@ final class SyncedFolder implements AutoCloseable {
 
   SyncedFolder(Path root, DiskBackend backend, Skerry client, String path) throws IOException {
     this.root = Files.createDirectories(root);
-    local = FolderEndpoint.open(root, backend, "test", notice -> {});
+    local = FolderEndpoint.open(root, backend, _ -> stateOf(root), "test", notice -> {});
     remote = new ClusterEndpoint(client, path);
 
     state = SyncState.inMemory();
+  }
+
+  /// Creates a state directory beside a folder.
+  static Path stateOf(Path root) throws IOException {
+    return Files.createDirectories(root.resolveSibling(root.getFileName() + "-state"));
   }
 
   Path file(String path) {
@@ -53,7 +59,7 @@ final class SyncedFolder implements AutoCloseable {
   /// Waits until the files that a test has closed have no writer, since a pass would skip them.
   /// While another test starts a process, that process holds copies of all our descriptors.
   static void awaitClosed(Path root) throws IOException {
-    try (Endpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX)) {
+    try (Endpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX, Optional.empty())) {
       Files.walkFileTree(
           root,
           new SimpleFileVisitor<>() {

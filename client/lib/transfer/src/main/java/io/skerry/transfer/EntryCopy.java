@@ -47,7 +47,12 @@ abstract class EntryCopy implements Runnable {
   @Override
   public final void run() {
     attempt(() -> {
-      if (context.to.admits(target, source.isDirectory())) {
+      if (context.from.withholds(source)) {
+        if (parent.isEmpty()) {
+          context.listener.warned(source.path() + ": skipped, because it is Skerry's own state");
+        }
+        finish();
+      } else if (context.to.admits(target, source.isDirectory())) {
         begin(findExisting());
       } else {
         context.listener.warned(

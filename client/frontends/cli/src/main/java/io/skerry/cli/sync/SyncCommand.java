@@ -53,6 +53,7 @@ import picocli.CommandLine.Spec;
       SyncResolve.class,
       SyncConfirm.class,
       SyncIgnore.class,
+      SyncKept.class,
       SyncVerify.class
     },
     footer = {

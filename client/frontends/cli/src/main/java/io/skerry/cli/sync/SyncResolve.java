@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "",
       "`skerry sync conflicts` shows which file holds which version. The next pass propagates the"
-          + " result. A discarded version remains in .skerry-sync/kept for up to 30 days."
+          + " result. `skerry sync kept` locates a discarded version for up to 30 days."
     },
     footer = "  skerry sync resolve notes/plan.md --keep local")
 public final class SyncResolve extends FolderSubcommand {

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Records of the local clusters and sync states that this user has created. Those lie among
+/// Records of the local clusters and 0.1.0 sync states that this user has created. Those lie among
 /// ordinary files, where a download can imitate them; ownership proves nothing, because the user
 /// owns every download. The records are therefore kept in the user's state directory. Thread-safe.
 public record TrustStore(Path directory) {
-  /// The file in a synchronized folder that names the folder's record.
+  /// The file in a synchronized folder that names the folder's state.
   public static final String FOLDER_ID = ".skerry-sync/id";
 
   public static TrustStore of(ProcessEnvironment environment) {

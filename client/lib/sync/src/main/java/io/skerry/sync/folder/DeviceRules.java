@@ -3,33 +3,34 @@ package io.skerry.sync.folder;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
-import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.proto.types.LocalHost;
 import io.skerry.sync.internal.engine.IgnoreRules;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The ignore rules of one folder on this device. They are stored in the state directory, are never
+/// The ignore rules of one folder on this device. They are stored outside the folder, are never
 /// synchronized, and take precedence over all ignore files. They can be changed before the first
 /// pass and while a sync is running.
 public final class DeviceRules {
-  private final Path folder;
-  private final FolderTrust trust;
+  private final FolderState state;
 
   /// @param folder the root of an existing folder
   /// @param user as for [FolderSync#open]
   public DeviceRules(Path folder, ProcessEnvironment user) {
-    this.folder = folder;
-    trust = new FolderTrust(folder, user);
+    state = new FolderState(folder, user);
   }
 
   /// Returns the lines of the rules, in order.
   public List<String> list() throws IOException {
-    trust.requireTrusted();
-    return FolderEndpoint.readRules(folder).lines().toList();
+    Optional<Path> directory = state.find();
+    return directory.isPresent()
+        ? FolderEndpoint.readRules(directory.get()).lines().toList()
+        : List.of();
   }
 
   /// Appends rules, or moves them to the end if they exist.
@@ -62,14 +63,13 @@ public final class DeviceRules {
   }
 
   private void write(List<String> lines) throws IOException {
-    if (!trust.isClaimed()) {
-      FolderEndpoint locked = FolderEndpoint.open(folder, trust.backend(), "", notice -> {});
-      try (locked) {
-        trust.claim();
-      }
+    if (state.claimed().isEmpty()) {
+      state.open(LocalHost.name(), notice -> {}).close();
     }
-    Path state = folder.resolve(TreePath.STATE_DIRECTORY);
+    Path directory = state.claimed().orElseThrow();
     String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
-    DurableFiles.replace(state.resolve(FolderEndpoint.RULES_FILE), text, FileProtection.PRIVATE);
+    DurableFiles.replace(
+        directory.resolve(FolderEndpoint.RULES_FILE), text, FileProtection.PRIVATE);
+    state.recordRules(directory);
   }
 }

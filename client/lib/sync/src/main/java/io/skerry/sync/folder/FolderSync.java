@@ -21,7 +21,6 @@ import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.folder.FolderEndpoint;
-import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.RecordCipher;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
@@ -31,13 +30,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Synchronizes a local folder with a directory in a cluster. Thread-safe; passes run one at a
@@ -54,11 +51,10 @@ import org.jspecify.annotations.Nullable;
 /// The first use creates a missing side and binds the folder to its cluster and path. Methods that
 /// need the cluster throw [OfflineException] while it is unreachable, and can be called again.
 public final class FolderSync implements SyncLoop.Target, Closeable {
-  /// The directory in the root of a folder that holds its state. Only the owner can enter it.
+  /// The directory in the root of a folder that marks it as synchronized. The state itself is in
+  /// the user's state directory.
   public static final String STATE_DIRECTORY = TreePath.STATE_DIRECTORY;
 
-  private static final String DATABASE = "state.db";
-  private static final String USES = "uses";
   private static final int SEARCH_BY_OTHERS = 011;
   private static final int WRITE_BY_OTHERS = 022;
 
@@ -78,7 +74,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
 
   private final FolderSettings settings;
   private final Path folder;
-  private final FolderTrust trust;
+  private final FolderState home;
   private final Set<Flag> flags;
   private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
   private final @Nullable ClusterEndpoint cluster;
@@ -100,13 +96,13 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     this.listener = listener;
     this.settings = settings;
     this.folder = settings.folder();
-    this.trust = new FolderTrust(folder, user);
+    this.home = new FolderState(folder, user);
     this.flags = Set.copyOf(flags);
     cluster = client == null ? null : own(new ClusterEndpoint(client, settings.path()));
     try {
       boolean exists = LocalRoot.exists(folder);
       LocalRoot.requireDistinct(folder, settings.path());
-      trust.requireSeparate(settings.subtrees());
+      LocalRoot.requireSeparate(folder, settings.subtrees(), user);
       readBinding();
       if (!exists && client != null) {
         createFolder(client);
@@ -125,7 +121,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   /// Opens and locks a folder. Contacts the cluster only if the folder has to be created.
   ///
   /// @param client remains open after [#close]
-  /// @param user locates the user's own files and the record that authenticates the folder's state
+  /// @param user locates the user's own files, which include the folder's state
   /// @throws io.skerry.sync.FolderBusyException if another sync has the folder open
   /// @throws IOException if the folder is bound to another path, has a state that this user did not
   ///   create, or overlaps the user's Skerry files, or if neither side exists
@@ -151,7 +147,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   public static Optional<FolderSettings> lastSettings(Path folder, ProcessEnvironment user)
       throws IOException {
     return Files.isDirectory(folder)
-        ? FolderBinding.read(new FolderTrust(folder, user)).map(FolderBinding::settings)
+        ? FolderBinding.read(new FolderState(folder, user)).map(FolderBinding::settings)
         : Optional.empty();
   }
 
@@ -167,6 +163,13 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       }
     }
     return Optional.empty();
+  }
+
+  /// Returns the directory in which a folder's replaced and deleted files are retained, or empty if
+  /// the folder has no state.
+  public static Optional<Path> keptDirectory(Path folder, ProcessEnvironment user)
+      throws IOException {
+    return new FolderState(folder, user).find().map(state -> state.resolve(FolderState.KEPT));
   }
 
   /// Returns the device name of a folder's last run, or else the host name.
@@ -196,11 +199,9 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   }
 
   private void readBinding() throws IOException {
-    Optional<FolderBinding> stored = FolderBinding.read(trust);
+    Optional<FolderBinding> stored = FolderBinding.read(home);
     if (stored.isEmpty() && flags.contains(Flag.EXISTING)) {
-      throw new IOException(
-          folder
-              + " has no sync state; mount its disk, or run skerry sync on it once to start over");
+      throw lostState();
     }
     binding = flags.contains(Flag.RESET) ? Optional.empty() : stored;
     String path = binding.map(FolderBinding::settings).orElse(settings).path();
@@ -230,80 +231,52 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   }
 
   private SyncPair openLocked() throws IOException {
-    Path directory = folder.resolve(TreePath.STATE_DIRECTORY);
-    boolean fresh = Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
-    Endpoint local =
-        own(FolderEndpoint.open(folder, trust.backend(), settings.device(), listener::notice));
+    boolean unmarked = Files.notExists(home.marker(), LinkOption.NOFOLLOW_LINKS);
+    FolderEndpoint local = own(home.open(settings.device(), listener::notice));
     readBinding(); // again, under the lock
-    if (fresh) {
-      unlessBound(() -> deleteTree(directory));
-      unlessBound(trust::release);
+    if (unmarked) {
+      unlessBound(() -> AbandonedStates.deleteTree(local.stateDirectory()));
+      unlessBound(() -> AbandonedStates.deleteTree(home.marker()));
     }
-    trust.claim();
-    SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
-    resources.push(state);
-    try {
-      var unused = state.properties(USES);
-    } catch (Database.CorruptException e) {
-      state.replaceDamaged();
-    }
+    AbandonedStates.expire(home);
+    SyncState state =
+        own(
+            SyncState.open(
+                local.stateDirectory().resolve(FolderState.DATABASE), RecordCipher.NONE));
     if (state.wasDamaged()) {
       listener.notice("the sync state was damaged");
     }
     Endpoint remote = cluster == null ? new OfflineEndpoint() : cluster;
-    SyncPair opened = new SyncPair(local, remote, state, settings.options(), listener);
-    if (!fresh) {
-      countUse(local.identity(), state, opened);
-    }
-    return opened;
-  }
-
-  /// A backup that is restored over the folder keeps the root's inode. Its state then has a lower
-  /// count of uses than the record outside the folder.
-  private void countUse(String root, SyncState state, SyncPair opened) throws IOException {
-    long own = Long.parseLong(state.properties(USES).getOrDefault(USES, "0"));
-    long recorded = trust.uses(root);
-    if (own < recorded) {
-      opened.markRestored();
-    }
-    String next = Long.toString(Math.max(own, recorded) + 1);
-    resources.push(() -> {
-      try {
-        state.update(() -> state.setProperty(USES, USES, next));
-        trust.recordUses(root, next);
-      } catch (IOException e) {
-        // A full or disconnected disk has already failed the pass; the old counts stay valid.
-      }
-    });
+    return new SyncPair(local, remote, state, settings.options(), listener);
   }
 
   private SyncPair openReadOnly() throws IOException {
-    Endpoint local = own(FolderEndpoint.openReadOnly(folder, trust.backend()));
+    Optional<Path> directory = home.find();
+    Endpoint local = own(FolderEndpoint.openReadOnly(folder, home.backend(), directory));
     Endpoint remote = binding.isPresent() ? cluster() : cluster().missingAsEmpty();
-    SyncState state = binding.isPresent() ? copyState() : SyncState.inMemory();
+    SyncState state =
+        binding.isPresent()
+            ? copyState(directory.orElseThrow(this::lostState))
+            : SyncState.inMemory();
     resources.push(state);
     return new SyncPair(local, remote, state, settings.options(), listener);
   }
 
   /// SQLite writes to a database's directory even to read it.
-  private SyncState copyState() throws IOException {
+  private SyncState copyState(Path directory) throws IOException {
     Path copy = Files.createTempDirectory("skerry-sync");
-    resources.push(() -> deleteTree(copy));
-    for (String name : List.of(DATABASE, DATABASE + "-wal")) {
-      Path file = folder.resolve(TreePath.STATE_DIRECTORY).resolve(name);
-      if (Files.exists(file)) {
-        Files.copy(file, copy.resolve(name));
+    resources.push(() -> AbandonedStates.deleteTree(copy));
+    for (String name : List.of(FolderState.DATABASE, FolderState.DATABASE + "-wal")) {
+      if (Files.exists(directory.resolve(name))) {
+        Files.copy(directory.resolve(name), copy.resolve(name));
       }
     }
-    return SyncState.open(copy.resolve(DATABASE), RecordCipher.NONE);
+    return SyncState.open(copy.resolve(FolderState.DATABASE), RecordCipher.NONE);
   }
 
-  private static void deleteTree(Path directory) throws IOException {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
-    }
+  private IOException lostState() {
+    return new IOException(
+        folder + " has no sync state; mount its disk, or run skerry sync on it once to start over");
   }
 
   /// Returns the settings that the folder was opened with.
@@ -344,7 +317,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
         cluster().identity(); // never bind to an inaccessible directory
         pair.reset();
       }
-      current.write(trust);
+      current.write(home.claimed().orElseThrow(this::lostState));
       binding = Optional.of(current);
     }
     if (writable) {

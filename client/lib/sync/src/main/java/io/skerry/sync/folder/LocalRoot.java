@@ -1,6 +1,8 @@
 package io.skerry.sync.folder;
 
 import io.skerry.client.FileStatus;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.ProtectedPaths;
 import io.skerry.proto.files.PrivateFiles;
 import io.skerry.transfer.disk.FileStat;
 import io.skerry.transfer.disk.PortableFiles;
@@ -11,6 +13,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Examines and creates the local directory of a sync.
@@ -57,6 +61,22 @@ final class LocalRoot {
   private static Path existingAncestor(Path path) {
     Path parent = path.getParent();
     return parent == null || Files.exists(path) ? path : existingAncestor(parent);
+  }
+
+  /// Refuses a folder whose selected part overlaps the user's own files: it would upload keys, and
+  /// other writers could replace the configuration.
+  static void requireSeparate(Path folder, List<String> subtrees, ProcessEnvironment user)
+      throws IOException {
+    ProtectedPaths own = ProtectedPaths.of(user);
+    Path root = ProtectedPaths.realPath(folder);
+    for (String subtree : subtrees.isEmpty() ? List.of("") : subtrees) {
+      Optional<Path> overlap = own.overlapping(root.resolve(subtree));
+      if (overlap.isPresent()) {
+        throw new IOException(
+            "%s overlaps Skerry's own files in %s; select other subtrees with --only"
+                .formatted(folder, overlap.get()));
+      }
+    }
   }
 
   /// Refuses a folder that overlaps the cluster directory `path` through a mount.

@@ -41,6 +41,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// to reach the disk.
 public final class LocalStore implements Store, Closeable {
   private static final int MAX_LISTINGS = 64;
+  private static final String SYNC_MARKER = TrustStore.FOLDER_ID.split("/", 2)[0];
 
   private final LocalDisk disk;
   private final ProtectedPaths protectedPaths;
@@ -142,8 +143,17 @@ public final class LocalStore implements Store, Closeable {
       throw new FileSystemException(
           target.path(), null, "reserved for Skerry's own files; download to another directory");
     }
-    return !FileNames.foldPath(textOf(path)).endsWith("/" + TrustStore.FOLDER_ID)
-        && PartialName.parse(path).isEmpty();
+    return !isSyncMarker(target.path()) && PartialName.parse(path).isEmpty();
+  }
+
+  /// In a folder that release 0.1.0 has synchronized, the marker also holds deleted files.
+  @Override
+  public boolean withholds(Entry source) {
+    return source.isDirectory() && isSyncMarker(source.path());
+  }
+
+  private static boolean isSyncMarker(String path) {
+    return FileNames.fold(path.substring(path.lastIndexOf('/') + 1)).equals(SYNC_MARKER);
   }
 
   @Override

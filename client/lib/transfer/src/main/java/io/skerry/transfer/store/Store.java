@@ -50,6 +50,11 @@ public interface Store {
     return Optional.empty();
   }
 
+  /// Returns whether an entry of this store is Skerry's own, and is therefore left out of copies.
+  default boolean withholds(Entry source) {
+    return false;
+  }
+
   /// Returns whether an entry is copied to `target`, or else skipped with a warning.
   ///
   /// @throws IOException if the attempt is an error

@@ -1,9 +1,11 @@
 package io.skerry.syncdaemon.folder;
 
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.spi.FailureText;
+import io.skerry.proto.files.PrivateFiles;
 import io.skerry.proto.types.OperatingSystem;
-import io.skerry.sync.folder.FolderSync;
+import io.skerry.proto.types.Sha256;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -19,6 +21,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
@@ -27,10 +30,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /// A socket through which the process that has locked a folder executes the commands of other
-/// processes. It is a Unix domain socket in the state directory, which only the folder's owner can
-/// enter. Windows, and file systems without sockets such as exFAT, use a [LoopbackSocket].
+/// processes. It is a Unix domain socket in the user's state directory, which nobody else can
+/// enter. Windows, and file systems without sockets, use a [LoopbackSocket].
 final class ControlChannel implements AutoCloseable {
-  private static final String NAME = "control";
+  private static final int NAME_LENGTH = 24;
   private static final int MAX_ADDRESS_BYTES = 100;
 
   /// Executes a request.
@@ -77,7 +80,7 @@ final class ControlChannel implements AutoCloseable {
     Consumer<SocketChannel> connections = it -> threads.execute(() -> serve(it, handler));
     if (user.system() != OperatingSystem.WINDOWS) {
       try {
-        acceptInFolder(folder, connections);
+        acceptAt(socket(folder, user), connections);
       } catch (IOException e) {
         if (threads.isShutdown()) {
           return;
@@ -87,12 +90,18 @@ final class ControlChannel implements AutoCloseable {
     new LoopbackSocket(folder, user).accept(connections);
   }
 
-  private static void acceptInFolder(Path folder, Consumer<SocketChannel> connections)
+  /// The name derives from the folder's path, which unlike its ID no copy shares.
+  static Path socket(Path folder, ProcessEnvironment user) {
+    String name = Sha256.hex(ProtectedPaths.realPath(folder).toString()).substring(0, NAME_LENGTH);
+    return user.stateDirectory().resolve("control").resolve(name);
+  }
+
+  private static void acceptAt(Path socket, Consumer<SocketChannel> connections)
       throws IOException {
-    Path socket = folder.resolve(FolderSync.STATE_DIRECTORY).resolve(NAME);
+    PrivateFiles.createDirectories(Objects.requireNonNull(socket.getParent()));
     Files.deleteIfExists(socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      withAddress(folder, server::bind);
+      withAddress(socket, server::bind);
       while (true) {
         connections.accept(server.accept());
       }
@@ -101,19 +110,17 @@ final class ControlChannel implements AutoCloseable {
     }
   }
 
-  /// An address is limited to 104 bytes on macOS and 108 on Linux, so a deep folder is reached
+  /// An address is limited to 104 bytes on macOS and 108 on Linux, so a deep socket is reached
   /// through a link.
-  private static <T> T withAddress(Path folder, SocketOpener<T> opener) throws IOException {
-    Path directory = folder.resolve(FolderSync.STATE_DIRECTORY);
-    if (directory.resolve(NAME).toString().getBytes(StandardCharsets.UTF_8).length
-        <= MAX_ADDRESS_BYTES) {
-      return opener.open(UnixDomainSocketAddress.of(directory.resolve(NAME)));
+  private static <T> T withAddress(Path socket, SocketOpener<T> opener) throws IOException {
+    if (socket.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_BYTES) {
+      return opener.open(UnixDomainSocketAddress.of(socket));
     }
     Path temporary = Files.createTempDirectory("sk");
     Path link = temporary.resolve("d");
     try {
-      return opener.open(
-          UnixDomainSocketAddress.of(Files.createSymbolicLink(link, directory).resolve(NAME)));
+      Files.createSymbolicLink(link, socket.getParent());
+      return opener.open(UnixDomainSocketAddress.of(link.resolve(socket.getFileName())));
     } finally {
       Files.deleteIfExists(link);
       Files.delete(temporary);
@@ -191,7 +198,7 @@ final class ControlChannel implements AutoCloseable {
       throws IOException {
     if (user.system() != OperatingSystem.WINDOWS) {
       try {
-        return Optional.of(withAddress(folder, SocketChannel::open));
+        return Optional.of(withAddress(socket(folder, user), SocketChannel::open));
       } catch (SocketException e) {
         // No sync is running, or its file system has no sockets.
       }

@@ -17,9 +17,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A TCP socket on loopback, where a folder cannot have a Unix domain socket. Any user can connect
-/// to the port, or listen on it after a crash, so each side presents a secret from a private record
-/// of the folder's owner.
+/// A TCP socket on loopback, where a Unix domain socket is not available. Any user can connect to
+/// the port, or listen on it after a crash, so each side presents a secret from a private record of
+/// the folder's owner.
 record LoopbackSocket(Path folder, ProcessEnvironment user) {
   private static final int SECRET_BYTES = 16;
   private static final int HANDSHAKE_TIMEOUT_MILLIS = 5_000;

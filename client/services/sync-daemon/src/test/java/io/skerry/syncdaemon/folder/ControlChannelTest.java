@@ -9,7 +9,6 @@ import io.skerry.proto.types.OperatingSystem;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Problem;
 import io.skerry.sync.SyncReport;
-import io.skerry.sync.folder.FolderSync;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -36,15 +35,13 @@ final class ControlChannelTest {
 
   private final List<FolderRequest<?>> received = new CopyOnWriteArrayList<>();
 
-  /// Returns a folder whose socket path exceeds the limit for an address.
-  private Path folder() throws IOException {
-    Path folder = temporary.resolve("f".repeat(120));
-    Files.createDirectories(folder.resolve(FolderSync.STATE_DIRECTORY));
-    return folder;
+  private Path folder() {
+    return temporary.resolve("folder");
   }
 
+  /// Returns a user whose socket paths exceed the limit for an address.
   private ProcessEnvironment user() {
-    return new ProcessEnvironment(Map.of(), temporary, temporary, system);
+    return new ProcessEnvironment(Map.of(), temporary, temporary.resolve("h".repeat(120)), system);
   }
 
   /// @param response the result, or an exception to throw
@@ -122,8 +119,8 @@ final class ControlChannelTest {
   }
 
   @Test
-  void folderThatCannotHaveASocketIsReachedThroughLoopback() throws IOException {
-    Files.createDirectories(folder().resolve(FolderSync.STATE_DIRECTORY).resolve("control/taken"));
+  void syncThatCannotHaveASocketIsReachedThroughLoopback() throws IOException {
+    Files.createDirectories(ControlChannel.socket(folder(), user()).resolve("taken"));
     assertEquals(List.of(), exchange(new FolderRequest.ListConflicts(), List.of()));
   }
 

@@ -159,6 +159,9 @@ public interface Endpoint extends Closeable {
   ///   it is empty, closing the sink discards its data.
   Sink create(String path, Entry expected, Attributes attributes, String tag) throws IOException;
 
+  /// Allows the endpoint to discard the data of unfinished sinks, except for these paths.
+  default void retainUnfinished(Collection<String> paths) throws IOException {}
+
   /// Applies independent operations in any order.
   ///
   /// @return one outcome per operation, in input order

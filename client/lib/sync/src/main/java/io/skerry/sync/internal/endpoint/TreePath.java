@@ -5,7 +5,8 @@ import java.util.Set;
 
 /// Operations on paths relative to the root of an endpoint, such as `a/b`. The root is `""`.
 public final class TreePath {
-  /// The name of a folder's state directory. It is never synchronized, at any depth.
+  /// The name of the directory that marks a synchronized folder. It is never synchronized, at any
+  /// depth.
   public static final String STATE_DIRECTORY = ".skerry-sync";
 
   private TreePath() {}

@@ -193,7 +193,7 @@ public final class SyncPair implements SyncLoop.Target {
   }
 
   /// Makes the next pass treat the local side as a copy, because an older state was restored in it.
-  public synchronized void markRestored() throws IOException {
+  public static void markRestored(SyncState state) throws IOException {
     String known = state.properties(GROUP).get(ROOTS);
     if (known != null) {
       state.update(() -> state.setProperty(GROUP, ROOTS, "restored\n" + remoteRoot(known)));
@@ -373,6 +373,7 @@ public final class SyncPair implements SyncLoop.Target {
       }
       state.removeProperty(GROUP, UNFINISHED);
     });
+    pair.local().retainUnfinished(report.problems().stream().map(Problem::path).toList());
     dirty.clear();
     whole.clear();
   }

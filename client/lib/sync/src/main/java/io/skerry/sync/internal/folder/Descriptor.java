@@ -27,9 +27,14 @@ interface Descriptor extends AutoCloseable, FileNames.Directory {
 
   /// Opens a directory by path, following links.
   static Descriptor openRoot(Path root, DiskBackend backend) throws IOException {
+    return openRoot(root, backend, "");
+  }
+
+  /// @param label the [#path] of the result
+  static Descriptor openRoot(Path root, DiskBackend backend, String label) throws IOException {
     return backend == DiskBackend.LINUX
-        ? LinuxDescriptor.openRoot(root)
-        : PortableDescriptor.openRoot(root);
+        ? LinuxDescriptor.openRoot(root, label)
+        : PortableDescriptor.openRoot(root, label);
   }
 
   /// Returns the path below the root, for messages.

@@ -20,6 +20,8 @@ final class DiskException extends FileSystemException {
     NOT_PERMITTED,
     NAME_TOO_LONG,
     DISK_FULL,
+    /// A rename would leave its file system.
+    OTHER_DISK,
     OTHER
   }
 

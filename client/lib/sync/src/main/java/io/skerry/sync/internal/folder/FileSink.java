@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/// Writes a file in the state directory. A log beside it holds the hash of the tag, followed by the
+/// Writes one of the [PartialFiles]. A log beside it holds the hash of the tag, followed by the
 /// length and CRC of each block. A resumed transfer keeps the leading blocks that match the log, so
 /// neither file needs to be flushed before the commit. Blocks that the kernel has copied have no
 /// CRC: they are flushed before they are logged, with the negated length in both fields.

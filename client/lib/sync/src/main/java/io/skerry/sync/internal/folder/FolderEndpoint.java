@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A directory on a local file system. Thread-safe, but must not be closed during another call.
 ///
-/// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
+/// Replaced and deleted files remain in the state directory for 30 days, up to 1 GiB in total. One
 /// that is written during or after its replacement returns to the folder as a conflict copy.
 public final class FolderEndpoint implements Endpoint {
 
@@ -55,7 +56,20 @@ public final class FolderEndpoint implements Endpoint {
         }
       };
 
+  /// Provides the state directory once the folder is locked.
+  public interface StateLocator {
+    /// Returns an existing directory outside the folder. The endpoint uses the names `lock`,
+    /// `staging`, `partial`, `kept`, `ignore` and `rename-probe` in it.
+    ///
+    /// @param identity the folder's [#identity]
+    Path locate(String identity) throws IOException;
+  }
+
+  private record State(Optional<Path> directory, @Nullable FolderWriter writer) {}
+
   private final Path root;
+  private final Optional<Path> state;
+  private final Optional<FolderPosition> position;
   private final DiskBackend backend;
   private final Consumer<String> notices;
 
@@ -71,29 +85,41 @@ public final class FolderEndpoint implements Endpoint {
       Path root,
       DiskBackend backend,
       @Nullable FolderTree tree,
-      @Nullable FolderWriter writer,
+      State state,
       Consumer<String> notices) {
     this.root = root.toAbsolutePath();
     this.backend = backend;
     this.tree = tree;
-    this.writer = writer;
+    this.state = state.directory();
+    this.writer = state.writer();
+    this.position = Optional.ofNullable(tree).map(it -> new FolderPosition(it.root()));
     this.notices = notices;
   }
 
-  /// Opens an existing directory, creates and locks its state directory, and recovers from a crash.
+  /// Opens an existing directory, marks and locks it, and recovers from a crash.
   ///
   /// @param device appears in the names of conflict copies
   /// @param notices receives messages for the user, on any thread
-  /// @throws FolderBusyException if another endpoint has the folder open
-  /// @throws IOException if the folder is inside another synced folder, if its state directory
-  ///   belongs to another user, or if the superuser opens another user's folder
+  /// @throws FolderBusyException if another endpoint has the folder or its state open
+  /// @throws IOException if the folder is inside another synced folder, if its marker belongs to
+  ///   another user, or if the superuser opens another user's folder
   public static FolderEndpoint open(
-      Path root, DiskBackend backend, String device, Consumer<String> notices) throws IOException {
+      Path root, DiskBackend backend, StateLocator locator, String device, Consumer<String> notices)
+      throws IOException {
     FolderTree tree = openTree(root, backend);
+    List<FolderLock> locks = new ArrayList<>();
     try {
+      FolderLock marker = FolderLock.ofMarker(root, tree);
+      locks.add(marker);
+      Path directory = locator.locate(identity(root, tree.rootStatus(), marker.status()));
+      FolderLock state =
+          FolderLock.take(Descriptor.openRoot(directory, backend, directory.toString()), root);
+      locks.add(state);
+      FolderWriter writer = FolderWriter.open(tree, marker, state, device, notices);
       return new FolderEndpoint(
-          root, backend, tree, FolderWriter.open(root, tree, device, notices), notices);
+          root, backend, tree, new State(Optional.of(directory), writer), notices);
     } catch (IOException | RuntimeException e) {
+      locks.forEach(FolderLock::close);
       tree.root().close();
       throw e;
     }
@@ -101,9 +127,12 @@ public final class FolderEndpoint implements Endpoint {
 
   /// Opens a folder without creating or locking anything. All changes fail, and a missing root is
   /// an empty tree.
-  public static FolderEndpoint openReadOnly(Path root, DiskBackend backend) throws IOException {
-    return new FolderEndpoint(
-        root, backend, Files.notExists(root) ? null : openTree(root, backend), null, notice -> {});
+  ///
+  /// @param state the state directory, if the folder has one
+  public static FolderEndpoint openReadOnly(Path root, DiskBackend backend, Optional<Path> state)
+      throws IOException {
+    FolderTree tree = Files.notExists(root) ? null : openTree(root, backend);
+    return new FolderEndpoint(root, backend, tree, new State(state, null), notice -> {});
   }
 
   private static FolderTree openTree(Path root, DiskBackend backend) throws IOException {
@@ -125,10 +154,9 @@ public final class FolderEndpoint implements Endpoint {
     }
   }
 
-  /// Returns the private directory for the folder's state. The endpoint uses the names `lock`,
-  /// `staging`, `partial`, `kept` and `ignore` in it.
+  /// Returns the result of the [StateLocator].
   public Path stateDirectory() {
-    return root.resolve(STATE_DIRECTORY);
+    return state.orElseThrow();
   }
 
   @Override
@@ -142,17 +170,28 @@ public final class FolderEndpoint implements Endpoint {
       if (status.isUnix() && !status.isSameInode(tree.rootStatus())) {
         throw new IOException(root + ": the folder was replaced or its disk was disconnected");
       }
-      Stat lock = current.status(TreePath.child(STATE_DIRECTORY, FolderWriter.LOCK));
       if (writer != null) {
-        if (!lock.exists() || !lock.isSameInode(writer.lockStatus())) {
+        if (!writer.marker().isAt(current, STATE_DIRECTORY)) {
+          throw new IOException(root.resolve(STATE_DIRECTORY) + ": was removed or replaced");
+        }
+        if (!writer.state().isAt(writer.state().directory(), "")) {
           throw new IOException(stateDirectory() + ": was removed or replaced");
         }
         writer.trash().recover();
       }
-      // Without inodes, a copy differs in its path or in the creation time of its files.
-      return Long.toHexString(
-          status.isUnix() ? status.id() : Stat.mix(lock.id(), root.toRealPath().hashCode()));
+      return identity(root, status, current.status(STATE_DIRECTORY + "/" + FolderLock.FILE));
     }
+  }
+
+  /// Without inodes, a copy differs in its path or in the creation time of its files.
+  private static String identity(Path root, Stat status, Stat lock) throws IOException {
+    return Long.toHexString(
+        status.isUnix() ? status.id() : Stat.mix(lock.id(), root.toRealPath().hashCode()));
+  }
+
+  @Override
+  public Optional<String> position(String earlier) throws IOException {
+    return position.isPresent() ? position.get().get(earlier) : Optional.of("");
   }
 
   @Override
@@ -175,7 +214,7 @@ public final class FolderEndpoint implements Endpoint {
     if (writer != null) {
       writer.trash().recover();
       writer.trash().maintain();
-      writer.partials().expire();
+      position.ifPresent(FolderPosition::startPass);
     }
     FolderWatcher current = watcher;
     return current == null ? new Hints(Set.of(""), "") : current.changes(cursor);
@@ -192,7 +231,8 @@ public final class FolderEndpoint implements Endpoint {
       watcher.close();
     }
     if (tree != null) {
-      FolderWatcher started = new FolderWatcher(tree, notices, onChange, filter);
+      Optional<Descriptor> rules = Optional.ofNullable(writer).map(it -> it.state().directory());
+      FolderWatcher started = new FolderWatcher(tree, rules, notices, onChange, filter);
       started.start();
       watcher = started;
     }
@@ -202,12 +242,12 @@ public final class FolderEndpoint implements Endpoint {
   public String deviceRules() throws IOException {
     StringBuilder rules = new StringBuilder();
     backend.ignoredNames().stream().sorted().forEach(name -> rules.append("(?d)" + name + "\n"));
-    return rules + readRules(root);
+    return rules + (state.isPresent() ? readRules(state.get()) : "");
   }
 
-  /// Returns the text of a folder's [#RULES_FILE]; empty if there is none.
-  public static String readRules(Path root) throws IOException {
-    Path file = root.resolve(STATE_DIRECTORY).resolve(RULES_FILE);
+  /// Returns the text of the [#RULES_FILE] in a state directory; empty if there is none.
+  public static String readRules(Path state) throws IOException {
+    Path file = state.resolve(RULES_FILE);
     if (Files.notExists(file)) {
       return "";
     }
@@ -294,6 +334,11 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   @Override
+  public void retainUnfinished(Collection<String> paths) throws IOException {
+    writer().partials().retain(paths);
+  }
+
+  @Override
   public List<Outcome> apply(List<Operation> operations) {
     try {
       return writer().newBatch().apply(operations);
@@ -306,6 +351,7 @@ public final class FolderEndpoint implements Endpoint {
   public void flush() throws IOException {
     if (writer != null) {
       writer.changed().flush();
+      position.ifPresent(FolderPosition::onFlush);
     }
   }
 

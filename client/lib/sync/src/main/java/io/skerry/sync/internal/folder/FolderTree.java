@@ -46,7 +46,7 @@ final class FolderTree {
   FolderTree(Descriptor root) throws IOException {
     this.root = root;
     Stat state = root.status(STATE_DIRECTORY);
-    // An estimate that needs no write: the state directory was given this mode.
+    // An estimate that needs no write: the marker directory was given this mode.
     boolean modes = root.status().isUnix() && (!state.exists() || (state.mode() & 0777) == 0700);
     this.features = new Features(modes, modes, ignoresCase());
     this.rootStatus = root.status();
@@ -95,7 +95,7 @@ final class FolderTree {
     features = new Features(modes, links, ignoresCase());
   }
 
-  /// Returns whether a name is a spelling of the state directory.
+  /// Returns whether a name is a spelling of the marker directory.
   private static boolean isReserved(String name) {
     return (name.charAt(0) == '.' || name.charAt(0) > '~')
         && FileNames.fold(name).equals(STATE_DIRECTORY);

@@ -7,6 +7,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.folder.DiskException.Kind;
 import io.skerry.sync.internal.folder.EventQueue.Change;
+import io.skerry.transfer.local.LocalStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,9 +38,11 @@ final class FolderWatcher implements AutoCloseable {
   private static final Duration MAX_POLL_PAUSE = Duration.ofSeconds(30);
   private static final int PAUSE_FACTOR = 20;
 
-  private static final String RULES = TreePath.child(STATE_DIRECTORY, FolderEndpoint.RULES_FILE);
-
   private final FolderTree tree;
+
+  /// The directory of the device's rules.
+  private final Optional<Descriptor> state;
+
   private final Consumer<String> notices;
   private final Runnable onChange;
   private final Endpoint.WatchFilter filter;
@@ -61,9 +64,14 @@ final class FolderWatcher implements AutoCloseable {
   private @Nullable EventQueue queue;
 
   FolderWatcher(
-      FolderTree tree, Consumer<String> notices, Runnable onChange, Endpoint.WatchFilter filter) {
+      FolderTree tree,
+      Optional<Descriptor> state,
+      Consumer<String> notices,
+      Runnable onChange,
+      Endpoint.WatchFilter filter) {
     this.filter = filter;
     this.tree = tree;
+    this.state = state;
     this.notices = notices;
     this.onChange = onChange;
   }
@@ -83,12 +91,12 @@ final class FolderWatcher implements AutoCloseable {
   }
 
   private void watchDeviceRules() {
-    try (Descriptor state = tree.root().openDirectory(STATE_DIRECTORY)) {
-      if (queue != null && !queue.isRecursive()) {
-        stateWatch = queue.add(state);
+    try {
+      if (queue != null && state.isPresent()) {
+        stateWatch = queue.add(state.get());
       }
     } catch (IOException e) {
-      // A folder that is open for reading may have no state directory.
+      fallBack(e);
     }
   }
 
@@ -135,7 +143,10 @@ final class FolderWatcher implements AutoCloseable {
       String path = open.pop();
       try (Descriptor directory = tree.openDirectory(path)) {
         // The time of the directory reveals an entry that has come and gone.
-        sum += directory.status().stamp() + (path.isEmpty() ? directory.status(RULES).stamp() : 0);
+        sum += directory.status().stamp();
+        if (path.isEmpty() && state.isPresent()) {
+          sum += state.get().status(FolderEndpoint.RULES_FILE).stamp();
+        }
         for (Map.Entry<String, Entry> child : tree.list(path).entrySet()) {
           String below = TreePath.child(path, child.getKey());
           sum += Stat.mix(below.hashCode(), child.getValue().hashCode()) * (below.hashCode() | 1);
@@ -205,7 +216,10 @@ final class FolderWatcher implements AutoCloseable {
   private final class Events implements EventQueue.Listener {
     @Override
     public void changed(Object watch, Optional<String> name, Change change) {
-      String directory = watch.equals(stateWatch) ? STATE_DIRECTORY : paths.get(watch);
+      if (watch.equals(stateWatch) && name.equals(Optional.of(FolderEndpoint.RULES_FILE))) {
+        hint("", true);
+      }
+      String directory = paths.get(watch);
       if (directory == null) {
         return;
       }
@@ -213,9 +227,7 @@ final class FolderWatcher implements AutoCloseable {
           name.filter(it -> !it.isEmpty())
               .map(it -> TreePath.child(directory, it))
               .orElse(directory);
-      if (path.equals(RULES)) {
-        hint("", true);
-      } else if (watch.equals(stateWatch) || path.startsWith(STATE_DIRECTORY + "/")) {
+      if (path.startsWith(STATE_DIRECTORY + "/") || isInState(path)) {
         return;
       } else if (name.isEmpty()) {
         hint(directory, false);
@@ -230,6 +242,14 @@ final class FolderWatcher implements AutoCloseable {
       } else {
         changed(path, change);
       }
+    }
+
+    /// A recursive watch of a home directory also reports each write of the sync itself.
+    private boolean isInState(String path) {
+      return state.orElse(null) instanceof PortableDescriptor own
+          && tree.root() instanceof PortableDescriptor root
+          && own.location().startsWith(root.location())
+          && TreePath.isWithin(path, LocalStore.textOf(root.location().relativize(own.location())));
     }
 
     private void changed(String path, Change change) {

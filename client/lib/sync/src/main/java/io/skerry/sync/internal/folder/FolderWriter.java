@@ -1,97 +1,83 @@
 package io.skerry.sync.internal.folder;
 
-import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
-
-import io.skerry.sync.FolderBusyException;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.folder.DiskException.Kind;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.UUID;
 import java.util.function.Consumer;
 
-/// The parts of an endpoint that need the locked state directory. Thread-safe.
+/// The parts of an endpoint that need the folder and its state to be locked. Thread-safe.
 ///
-/// @param lockStatus identifies the state directory, whose own ID not every system has
+/// Files are prepared in the *work* directory, from which a rename must reach the folder. That is
+/// the state directory if possible, and otherwise the folder's marker directory.
+///
 /// @param changed what the next flush makes durable
 record FolderWriter(
     FolderTree tree,
-    Descriptor state,
-    Descriptor lock,
-    Stat lockStatus,
+    FolderLock marker,
+    FolderLock state,
     LocalTrash trash,
     PartialFiles partials,
     FlushSet changed)
     implements AutoCloseable {
-  static final String LOCK = "lock";
+  private static final String PROBE = "rename-probe";
 
-  /// Creates and locks the state directory, and recovers from a crash.
-  static FolderWriter open(Path root, FolderTree tree, String device, Consumer<String> notices)
+  /// Recovers from a crash. The result owns the locks.
+  static FolderWriter open(
+      FolderTree tree, FolderLock marker, FolderLock state, String device, Consumer<String> notices)
       throws IOException {
-    Descriptor top = tree.root();
-    // The owner could swap the state directory, in which the database is opened by path.
-    if (top.userId() == 0 && top.status().uid() != 0) {
-      throw new IOException(
-          root + ": belongs to another user; run the sync as that user instead of root");
-    }
-    Stat before = top.status(STATE_DIRECTORY);
-    if (before.exists() && !before.isDirectory()) {
-      throw new IOException(root.resolve(STATE_DIRECTORY) + ": is not a directory; remove it");
-    }
-    Descriptor state = tree.modify(() -> top.openOrCreateDirectory(STATE_DIRECTORY), top);
-    Descriptor lock = null;
+    Descriptor inside = marker.directory();
+    Descriptor outside = state.directory();
     try {
-      if (!isOwned(state)) {
-        throw new IOException(root.resolve(STATE_DIRECTORY) + ": belongs to another user");
-      }
-      state.makePrivate();
-      lock = state.openOrCreate(LOCK);
-      if (!lock.tryLock()) {
-        throw new FolderBusyException(root);
-      }
-      FlushSet changed = top.newFlushSet();
-      LocalTrash trash = new LocalTrash(tree, state, changed, device, notices);
-      probe(tree, state);
-      trash.recover();
-      if (!before.exists()) {
-        state.sync();
-        top.sync();
-      }
-      return new FolderWriter(
-          tree, state, lock, lock.status(), trash, new PartialFiles(state), changed);
-    } catch (IOException | RuntimeException e) {
-      if (lock != null) {
-        lock.close();
-      }
-      state.close();
-      throw e;
-    }
-  }
-
-  private static void probe(FolderTree tree, Descriptor state) throws IOException {
-    try {
-      tree.probe(state);
+      tree.probe(inside);
+      FolderPosition.create(inside);
     } catch (DiskException e) {
       if (!e.is(Kind.DISK_FULL)) { // Uploads and deletions can go on with the estimate.
         throw e;
       }
     }
+    boolean sameDisk = canRename(outside, inside);
+    FlushSet changed = tree.root().newFlushSet();
+    LocalTrash.restage(inside);
+    // The folder has been on another disk, or comes from release 0.1.0.
+    Descriptor former = sameDisk ? inside : outside;
+    if (former.finds(LocalTrash.STAGING)) {
+      new LocalTrash(tree, new LocalTrash.Places(former, outside), changed, device, notices)
+          .recover();
+      removeIfEmpty(former, LocalTrash.STAGING);
+    }
+    removeIfEmpty(inside, LocalTrash.KEPT);
+    DiskCopy.remove(former, PartialFiles.DIRECTORY);
+    Descriptor work = sameDisk ? outside : inside;
+    LocalTrash trash =
+        new LocalTrash(tree, new LocalTrash.Places(work, outside), changed, device, notices);
+    trash.recover();
+    work.sync();
+    return new FolderWriter(tree, marker, state, trash, new PartialFiles(work), changed);
   }
 
-  /// Also accepts the owner that the file system gives to this process's files, as FAT does.
-  private static boolean isOwned(Descriptor directory) throws IOException {
-    int owner = directory.status().uid();
-    if (owner == directory.userId()) {
+  /// Equal devices prove nothing: mounts, subvolumes and encrypted directories also stop a rename.
+  private static boolean canRename(Descriptor state, Descriptor marker) throws IOException {
+    try {
+      state.openOrCreate(PROBE).close();
+      state.rename(PROBE, marker, PROBE);
+      marker.rename(PROBE, state, PROBE);
       return true;
+    } catch (DiskException e) {
+      marker.remove(PROBE);
+      return false;
     }
-    String name = "probe-" + UUID.randomUUID();
-    try (Descriptor probe = directory.create(name)) {
-      return probe.status().uid() == owner;
-    } finally {
-      directory.remove(name);
+  }
+
+  private static void removeIfEmpty(Descriptor parent, String name) throws IOException {
+    try {
+      parent.removeDirectory(name);
+    } catch (DiskException e) {
+      if (!e.isMissing() && !e.is(Kind.NOT_EMPTY, Kind.EXISTS)) {
+        throw e;
+      }
     }
   }
 
@@ -120,6 +106,6 @@ record FolderWriter(
   public void close() {
     changed.close();
     state.close();
-    lock.close();
+    marker.close();
   }
 }

@@ -72,12 +72,12 @@ final class LinuxDescriptor implements Descriptor {
   }
 
   /// Opens a directory by path, following links.
-  static LinuxDescriptor openRoot(Path root) throws DiskException {
+  static LinuxDescriptor openRoot(Path root, String label) throws DiskException {
     // Only the URI exposes the bytes of a path in every locale.
     String escaped = root.toUri().getRawPath().replace("+", "%2B");
     byte[] bytes = (URLDecoder.decode(escaped, ISO_8859_1) + '\0').getBytes(ISO_8859_1);
     int result = Libc.open(bytes, O_DIRECTORY | Libc.O_CLOEXEC);
-    return new LinuxDescriptor(result, result < 0 ? root.toString() : "");
+    return new LinuxDescriptor(result, result < 0 ? root.toString() : label);
   }
 
   int number() {
@@ -103,6 +103,7 @@ final class LinuxDescriptor implements Descriptor {
           case Libc.EPERM -> Kind.NOT_PERMITTED;
           case Libc.ENAMETOOLONG -> Kind.NAME_TOO_LONG;
           case Libc.ENOSPC, Libc.EDQUOT -> Kind.DISK_FULL;
+          case Libc.EXDEV -> Kind.OTHER_DISK;
           default -> Kind.OTHER;
         };
     return new DiskException(path, kind, Libc.strerror(errno));

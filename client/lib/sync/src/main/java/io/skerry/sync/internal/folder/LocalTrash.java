@@ -34,9 +34,17 @@ import java.util.regex.Pattern;
 /// Each batch of changes has a directory `staging/TIME_RANDOM`, in which new files are prepared and
 /// into which old files are moved. One rename to `kept/TIME_RANDOM_BYTES` completes the batch, so a
 /// directory that remains in `staging` needs recovery.
+///
+/// `kept` is in the state directory. If `staging` is on another file system, a batch is copied
+/// instead, as soon as none of its files is open for writing.
 final class LocalTrash {
   static final String STAGING = "staging";
   static final String KEPT = "kept";
+
+  /// The index of a copied batch, whose files cannot be written through an old descriptor.
+  private static final String COPIED_INDEX = "paths";
+
+  private static final String RETURNING = "returning";
   private static final String MERGE = "-merge";
 
   /// Starts the name of an empty file in a batch that only awaits its rename. The bytes follow.
@@ -56,7 +64,11 @@ final class LocalTrash {
   /// An open directory in `staging`.
   record Batch(String name, Descriptor directory) {}
 
+  /// The directories that contain `staging` and `kept`, which may be the same.
+  record Places(Descriptor work, Descriptor state) {}
+
   private final FolderTree tree;
+  private final Descriptor work;
   private final Descriptor state;
   private final FlushSet changed;
   private final String device;
@@ -70,19 +82,42 @@ final class LocalTrash {
   private long nextFullCheck = System.nanoTime();
 
   LocalTrash(
-      FolderTree tree, Descriptor state, FlushSet changed, String device, Consumer<String> notices)
+      FolderTree tree, Places places, FlushSet changed, String device, Consumer<String> notices)
       throws IOException {
     this.tree = tree;
-    this.state = state;
+    this.work = places.work();
+    this.state = places.state();
     this.changed = changed;
     this.device = device;
     this.notices = notices;
-    try (Descriptor staging = state.openOrCreateDirectory(STAGING);
+    try (Descriptor staging = work.openOrCreateDirectory(STAGING);
         Descriptor kept = state.openOrCreateDirectory(KEPT)) {
       staging.names().forEach(name -> unfinished.put(name, Set.of()));
       for (String name : kept.names()) {
         if (BATCH_NAME.matcher(name).matches()) {
           sizes.put(name, Long.parseLong(name.substring(name.lastIndexOf('_') + 1)));
+        }
+      }
+    }
+  }
+
+  /// Returns the batches that release 0.1.0 has kept in `work` to `staging`, from where [#recover]
+  /// moves them to the state directory.
+  static void restage(Descriptor work) throws IOException {
+    if (!work.status(KEPT).isDirectory()) {
+      return;
+    }
+    try (Descriptor kept = work.openDirectory(KEPT);
+        Descriptor staging = work.openOrCreateDirectory(STAGING)) {
+      for (String name : kept.names()) {
+        if (BATCH_NAME.matcher(name).matches() && kept.status(name).isDirectory()) {
+          int end = name.lastIndexOf('_');
+          long bytes = Math.max(1, Long.parseLong(name.substring(end + 1)) - 2 * OVERHEAD_BYTES);
+          try (Descriptor batch = kept.openDirectory(name)) {
+            batch.openOrCreate(SETTLED + bytes).close();
+            batch.sync();
+          }
+          kept.rename(name, staging, name.substring(0, end));
         }
       }
     }
@@ -98,7 +133,7 @@ final class LocalTrash {
             + "_"
             + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt())
             + suffix;
-    try (Descriptor staging = state.openOrCreateDirectory(STAGING)) {
+    try (Descriptor staging = work.openOrCreateDirectory(STAGING)) {
       return new Batch(name, withSpace(() -> staging.openOrCreateDirectory(name)));
     }
   }
@@ -106,7 +141,7 @@ final class LocalTrash {
   /// Durably records which entries a batch is about to displace.
   void announce(Batch batch, List<Displacement> intents) throws IOException {
     withSpace(DiskCall.of(() -> Displacement.writeIndex(batch.directory(), intents)));
-    try (Descriptor staging = state.openDirectory(STAGING)) {
+    try (Descriptor staging = work.openDirectory(STAGING)) {
       staging.sync();
     }
   }
@@ -130,7 +165,7 @@ final class LocalTrash {
   /// Finishes interrupted batches. Until this succeeds, a scan could find false deletions.
   synchronized void recover() throws IOException {
     for (String name : List.copyOf(unfinished.keySet())) {
-      try (Descriptor staging = state.openOrCreateDirectory(STAGING)) {
+      try (Descriptor staging = work.openOrCreateDirectory(STAGING)) {
         if (!staging.status(name).isDirectory() || recover(staging, name)) {
           unfinished.remove(name);
         }
@@ -161,7 +196,72 @@ final class LocalTrash {
         withSpace(() -> batch.create(SETTLED + bytes)).close();
         batch.sync();
       }
+      return e.is(Kind.OTHER_DISK) && tryCopy(name, batch);
+    }
+  }
+
+  /// Moves a settled batch to `kept` on another file system, or returns false.
+  private synchronized boolean tryCopy(String name, Descriptor batch) {
+    try (Descriptor staging = work.openDirectory(STAGING)) {
+      if (hasWriter(batch)) {
+        return false;
+      }
+      copyToKept(name, batch);
+      rescueEdited(batch, /* rehash= */ true);
+      for (String file : batch.names()) {
+        if (!file.startsWith(SETTLED)) {
+          batch.remove(file);
+        }
+      }
+      batch.sync();
+      DiskCopy.remove(staging, name);
+      return true;
+    } catch (IOException e) {
+      if (reported.add(name)) {
+        notices.accept("cannot move replaced files out of the folder: " + e.getMessage());
+      }
       return false;
+    }
+  }
+
+  /// Copies the smallest files up to the size limit, above which they would be evicted at once.
+  private void copyToKept(String name, Descriptor batch) throws IOException {
+    Map<String, Long> files = new HashMap<>();
+    for (String file : batch.names()) {
+      if (!file.startsWith(SETTLED)) {
+        files.put(file, batch.status(file).size() + OVERHEAD_BYTES);
+      }
+    }
+    List<String> selected = new ArrayList<>();
+    long total = OVERHEAD_BYTES;
+    for (var file : files.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
+      if (total + file.getValue() <= MAX_BYTES) {
+        total += file.getValue();
+        selected.add(file.getKey());
+      }
+    }
+    String keptName = name + "_" + total;
+    try (Descriptor kept = state.openOrCreateDirectory(KEPT);
+        Descriptor copy = withEviction(() -> kept.openOrCreateDirectory(keptName))) {
+      for (String file : selected) {
+        copyOrDrop(batch, file, copy);
+      }
+      copy.sync();
+      kept.sync();
+    }
+    sizes.put(keptName, total);
+  }
+
+  private void copyOrDrop(Descriptor batch, String file, Descriptor copy) throws IOException {
+    String to = file.equals(Displacement.INDEX) ? COPIED_INDEX : file;
+    try {
+      withEviction(DiskCall.of(() -> DiskCopy.copy(batch, file, copy, to)));
+    } catch (DiskException e) {
+      if (!e.is(Kind.DISK_FULL, Kind.DENIED)) {
+        throw e;
+      }
+      copy.remove(to);
+      notices.accept("cannot keep a replaced or deleted file: " + e.getMessage());
     }
   }
 
@@ -201,7 +301,7 @@ final class LocalTrash {
   }
 
   private void archive(String name, long bytes) throws IOException {
-    try (Descriptor staging = state.openDirectory(STAGING);
+    try (Descriptor staging = work.openDirectory(STAGING);
         Descriptor kept = state.openOrCreateDirectory(KEPT)) {
       if (bytes == 0) {
         staging.removeDirectory(name);
@@ -220,12 +320,30 @@ final class LocalTrash {
   /// Moves an entry into the folder, or returns false if the name is taken or has no parent.
   private boolean restore(Descriptor batch, String name, String path) throws IOException {
     try (Descriptor parent = tree.openParent(path)) {
-      boolean moved =
-          tree.modify(() -> batch.renameIfAbsent(name, parent, TreePath.name(path), true), parent);
+      boolean moved = moveIn(batch, name, parent, TreePath.name(path));
       parent.sync();
       return moved;
     } catch (StaleEntryException e) {
       return false;
+    }
+  }
+
+  private boolean moveIn(Descriptor batch, String name, Descriptor parent, String to)
+      throws IOException {
+    try {
+      return tree.modify(() -> batch.renameIfAbsent(name, parent, to, true), parent);
+    } catch (DiskException e) {
+      if (!e.is(Kind.OTHER_DISK)) {
+        throw e;
+      }
+    }
+    // The folder has been moved to another disk since.
+    try (Descriptor marker = tree.root().openDirectory(TreePath.STATE_DIRECTORY)) {
+      DiskCopy.copy(batch, name, marker, RETURNING);
+      boolean moved = tree.modify(() -> marker.renameIfAbsent(RETURNING, parent, to, true), parent);
+      parent.sync();
+      DiskCopy.remove(moved ? batch : marker, moved ? name : RETURNING);
+      return moved;
     }
   }
 
@@ -263,7 +381,9 @@ final class LocalTrash {
         file.sync();
       }
       directory.sync();
-      archive(batch.name(), content.length + OVERHEAD_BYTES);
+      if (!archiveOrMark(batch.name(), directory, content.length + OVERHEAD_BYTES)) {
+        throw new EntryException(path, "cannot keep the inputs of the merge");
+      }
     } catch (IOException e) {
       synchronized (this) {
         unfinished.put(batch.name(), Set.of());
@@ -292,8 +412,13 @@ final class LocalTrash {
     evict(sizes.values().stream().mapToLong(Long::longValue).sum() - MAX_BYTES);
   }
 
-  /// Runs an operation, evicting kept files for as long as it finds the disk full.
+  /// Runs an operation on the folder's disk, on which evicting kept files may free space.
   <T> T withSpace(DiskCall<T> operation) throws IOException {
+    return work.equals(state) ? withEviction(operation) : operation.call();
+  }
+
+  /// Runs an operation, evicting kept files for as long as it finds the disk full.
+  private <T> T withEviction(DiskCall<T> operation) throws IOException {
     while (true) {
       try {
         return operation.call();
@@ -340,14 +465,7 @@ final class LocalTrash {
       }
       try (Descriptor batch = kept.openDirectory(batchName)) {
         boolean remove = evict && !hasWriter(batch);
-        List<Displacement> intents = Displacement.readIndex(batch);
-        for (Displacement intent : intents) {
-          for (String name : List.of(intent.removedName(), intent.exchangedName())) {
-            if (intent.isEdited(batch, name, remove)) {
-              rescue(batch, name, intent.path());
-            }
-          }
-        }
+        int checked = rescueEdited(batch, remove);
         if (remove) {
           for (String name : batch.names()) {
             batch.remove(name);
@@ -355,7 +473,7 @@ final class LocalTrash {
           kept.removeDirectory(batchName);
           sizes.remove(batchName);
         }
-        return intents.size();
+        return checked;
       }
     } catch (IOException e) {
       if (reported.add(batchName)) {
@@ -363,6 +481,19 @@ final class LocalTrash {
       }
       return 0;
     }
+  }
+
+  /// Returns the number of files checked.
+  private int rescueEdited(Descriptor batch, boolean rehash) throws IOException {
+    List<Displacement> intents = Displacement.readIndex(batch);
+    for (Displacement intent : intents) {
+      for (String name : List.of(intent.removedName(), intent.exchangedName())) {
+        if (intent.isEdited(batch, name, rehash)) {
+          rescue(batch, name, intent.path());
+        }
+      }
+    }
+    return intents.size();
   }
 
   private static boolean hasWriter(Descriptor batch) throws IOException {

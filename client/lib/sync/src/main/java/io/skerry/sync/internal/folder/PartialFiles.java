@@ -7,28 +7,34 @@ import io.skerry.sync.internal.endpoint.EntryException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The files of unfinished transfers, at most one for each path. Thread-safe.
 final class PartialFiles {
-  private static final String DIRECTORY = "partial";
+  static final String DIRECTORY = "partial";
   private static final String LOG = ".log";
   private static final Duration MAX_AGE = Duration.ofDays(7);
 
-  private final Descriptor state;
+  private final Descriptor work;
   private final Set<String> active = new HashSet<>();
 
-  PartialFiles(Descriptor state) {
-    this.state = state;
+  PartialFiles(Descriptor work) {
+    this.work = work;
+  }
+
+  private static String nameOf(String path) {
+    return Digest.of(path.getBytes(UTF_8)).toString();
   }
 
   synchronized Partial open(String path) throws IOException {
-    String name = Digest.of(path.getBytes(UTF_8)).toString();
+    String name = nameOf(path);
     if (active.contains(name)) {
       throw new EntryException(path, "is already being written");
     }
-    try (Descriptor directory = state.openOrCreateDirectory(DIRECTORY)) {
+    try (Descriptor directory = work.openOrCreateDirectory(DIRECTORY)) {
       Descriptor data = directory.openOrCreate(name);
       try {
         Partial partial = new Partial(name, data, directory.openOrCreate(name + LOG));
@@ -41,15 +47,18 @@ final class PartialFiles {
     }
   }
 
-  /// Removes the files of transfers that have made no progress for a week.
-  synchronized void expire() throws IOException {
-    if (!state.status(DIRECTORY).exists()) {
+  /// Removes the files of all other paths, and of transfers that have made no progress for a week.
+  synchronized void retain(Collection<String> paths) throws IOException {
+    if (!work.status(DIRECTORY).exists()) {
       return;
     }
     long oldest = Instant.now().minus(MAX_AGE).getEpochSecond() * Stat.SECOND;
-    try (Descriptor directory = state.openDirectory(DIRECTORY)) {
+    Set<String> wanted = paths.stream().map(PartialFiles::nameOf).collect(Collectors.toSet());
+    try (Descriptor directory = work.openDirectory(DIRECTORY)) {
       for (String name : directory.names()) {
-        if (!active.contains(name.replace(LOG, "")) && directory.status(name).mtime() < oldest) {
+        String data = name.replace(LOG, "");
+        if (!active.contains(data)
+            && (!wanted.contains(data) || directory.status(name).mtime() < oldest)) {
           directory.remove(name);
         }
       }
@@ -77,7 +86,7 @@ final class PartialFiles {
     }
 
     void moveTo(Descriptor target, String to) throws IOException {
-      try (Descriptor directory = state.openDirectory(DIRECTORY)) {
+      try (Descriptor directory = work.openDirectory(DIRECTORY)) {
         directory.rename(name, target, to);
       }
       discard();
@@ -86,7 +95,7 @@ final class PartialFiles {
     void discard() throws IOException {
       data.close();
       log.close();
-      try (Descriptor directory = state.openDirectory(DIRECTORY)) {
+      try (Descriptor directory = work.openDirectory(DIRECTORY)) {
         directory.remove(name);
         directory.remove(name + LOG);
       }

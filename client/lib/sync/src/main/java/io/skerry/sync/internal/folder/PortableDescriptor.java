@@ -23,6 +23,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -73,13 +74,13 @@ final class PortableDescriptor implements Descriptor {
     this.isDirectory = isDirectory;
   }
 
-  static PortableDescriptor openRoot(Path root) throws IOException {
+  static PortableDescriptor openRoot(Path root, String label) throws IOException {
     PortableDescriptor given = new PortableDescriptor(root, root.toString(), true);
     Path real = given.call("", root::toRealPath);
     if (!Files.isDirectory(real)) {
       throw new DiskException(root.toString(), Kind.WRONG_TYPE, "Not a directory");
     }
-    return new PortableDescriptor(real, "", true);
+    return new PortableDescriptor(real, label, true);
   }
 
   Path location() {
@@ -131,6 +132,8 @@ final class PortableDescriptor implements Descriptor {
       return new DiskException(at, Kind.NOT_EMPTY, "Directory not empty");
     } else if (cause instanceof AccessDeniedException) {
       return new DiskException(at, Kind.DENIED, "Permission denied");
+    } else if (cause instanceof AtomicMoveNotSupportedException) {
+      return new DiskException(at, Kind.OTHER_DISK, "Invalid cross-device link");
     }
     String reason = cause instanceof FileSystemException e ? e.getReason() : cause.getMessage();
     return new DiskException(
@@ -514,12 +517,18 @@ final class PortableDescriptor implements Descriptor {
       run("", () -> force(windows ? WRITE : READ));
     } catch (DiskException e) {
       // Some disks refuse to flush a directory, and Windows a file that is read-only or in use.
-      boolean own = !isDirectory && TreePath.isWithin(path, TreePath.STATE_DIRECTORY);
+      boolean own = !isDirectory && isSyncsOwn();
       boolean refused = isDirectory || windows || e.is(Kind.DENIED);
       if (own || !(refused || e.isMissing())) {
         throw e;
       }
     }
+  }
+
+  /// Returns whether this is in the marker directory or, having an absolute path, in the state.
+  private boolean isSyncsOwn() {
+    return TreePath.isWithin(path, TreePath.STATE_DIRECTORY)
+        || location.getFileSystem().getPath(path).isAbsolute();
   }
 
   private void force(OpenOption access) throws IOException {

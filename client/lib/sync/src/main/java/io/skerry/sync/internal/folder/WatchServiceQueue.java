@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 /// The events of a `WatchService`. A watch is its key.
 ///
 /// Events arrive asynchronously, but in order. To know that it has all earlier ones, the queue
-/// creates a *marker* file in the state directory and waits for its event, as Watchman does.
+/// creates a *marker* file in `.skerry-sync` and waits for its event, as Watchman does.
 final class WatchServiceQueue implements EventQueue {
   private static final String MARKER = "watch-";
 

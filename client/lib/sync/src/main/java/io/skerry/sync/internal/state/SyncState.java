@@ -115,6 +115,11 @@ public final class SyncState implements Closeable {
     return copy;
   }
 
+  /// Writes a consistent and durable copy to a new file, even while another process is writing.
+  public void copyTo(Path target) throws IOException {
+    database.execute("VACUUM INTO ?", target.toString());
+  }
+
   /// Returns whether [#open] replaced a damaged file.
   public boolean wasDamaged() {
     return wasDamaged;

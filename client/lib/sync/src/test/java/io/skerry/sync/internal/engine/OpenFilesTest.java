@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ class OpenFilesTest {
   @Test
   void aFileThatNeverBecomesQuietWaitsForALimitedTime(@TempDir Path root) throws IOException {
     AtomicLong now = new AtomicLong();
-    try (FolderEndpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX);
+    try (FolderEndpoint folder =
+            FolderEndpoint.openReadOnly(root, DiskBackend.LINUX, Optional.empty());
         OutputStream log = Files.newOutputStream(root.resolve("log"))) {
       OpenFiles files = new OpenFiles(folder, now::get);
       for (int upload = 0; upload < 2; upload++) {

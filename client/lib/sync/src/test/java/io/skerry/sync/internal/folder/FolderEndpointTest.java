@@ -34,6 +34,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -88,7 +89,7 @@ class FolderEndpointTest {
     assertEquals(ATTRIBUTES, folder.endpoint.stat("copy").attributes());
     assertEquals("755 -1", folder.shell("stat -c '%a %Y' moved"));
     assertEquals(Set.of("moved", "copy"), folder.endpoint.list("").keySet());
-    assertEquals("", folder.shell("ls .skerry-sync/staging"));
+    assertEquals("", folder.shell("ls \"$state\"/staging"));
   }
 
   @Test
@@ -131,7 +132,7 @@ class FolderEndpointTest {
   /// A child process has a duplicate of every descriptor until it has started.
   @Test
   void closingReleasesALockDespiteADuplicate() throws Exception {
-    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp);
+    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp, "");
         Descriptor other = root.openOrCreate("lock")) {
       LinuxDescriptor holder = (LinuxDescriptor) root.openOrCreate("lock");
       assertTrue(holder.tryLock());
@@ -162,7 +163,8 @@ class FolderEndpointTest {
   void readOnlyEndpointCreatesNothing() throws Exception {
     folder.shell("mkdir ../empty");
     for (String name : List.of("empty", "missing")) {
-      try (FolderEndpoint endpoint = FolderEndpoint.openReadOnly(temp.resolve(name), backend())) {
+      try (FolderEndpoint endpoint =
+          FolderEndpoint.openReadOnly(temp.resolve(name), backend(), Optional.empty())) {
         assertEquals(Map.of(), endpoint.list(""));
         assertThrows(IOException.class, () -> endpoint.create("f", Entry.ABSENT, ATTRIBUTES, ""));
       }
@@ -237,7 +239,7 @@ class FolderEndpointTest {
       sink.write(bytes, 0, bytes.length);
     }
     folder.shell(
-        "cd .skerry-sync/partial; f=$(ls | head -1); truncate -s 2500K $f; truncate -s 4M $f");
+        "cd \"$state\"/partial; f=$(ls | head -1); truncate -s 2500K $f; truncate -s 4M $f");
     folder.reopen();
     assertEquals(Map.of(), folder.endpoint.list(""));
     try (Sink sink = folder.endpoint.create("f", Entry.ABSENT, ATTRIBUTES, "tag")) {
@@ -271,9 +273,11 @@ class FolderEndpointTest {
         sink.skip(5);
       }
     }
-    folder.shell("touch -d '8 days ago' .skerry-sync/partial/*");
-    folder.endpoint.changes("");
-    assertEquals("", folder.shell("ls .skerry-sync/partial"));
+    folder.endpoint.retainUnfinished(List.of("f"));
+    assertEquals("2", folder.shell("ls \"$state\"/partial | wc -l"));
+    folder.shell("touch -d '8 days ago' \"$state\"/partial/*");
+    folder.endpoint.retainUnfinished(List.of("f"));
+    assertEquals("", folder.shell("ls \"$state\"/partial"));
   }
 
   @Test
@@ -296,7 +300,7 @@ class FolderEndpointTest {
       try (OutputStream out = Files.newOutputStream(folder.root.resolve(name))) {
         out.write('a');
         folder.apply(name, action);
-        folder.shell("cd .skerry-sync/kept; for d in 2*; do mv $d 1999-${d#*-}; done");
+        folder.shell("cd \"$state\"/kept; for d in 2*; do mv $d 1999-${d#*-}; done");
         folder.reopen();
         folder.endpoint.changes(""); // The file has expired, but is still open.
         assertEquals(List.of(), folder.conflictCopies(name));
@@ -304,7 +308,7 @@ class FolderEndpointTest {
       }
       folder.endpoint.changes("");
       assertEquals(List.of("ab"), folder.conflictCopies(name));
-      assertEquals("", folder.shell("ls .skerry-sync/kept"));
+      assertEquals("", folder.shell("ls \"$state\"/kept"));
     }
   }
 
@@ -339,7 +343,7 @@ class FolderEndpointTest {
     }
     folder.endpoint.changes("");
     assertEquals(
-        "0-input.txt\nremoved-0-second.txt", folder.shell("basename -a .skerry-sync/kept/*/*.txt"));
+        "0-input.txt\nremoved-0-second.txt", folder.shell("basename -a \"$state\"/kept/*/*.txt"));
   }
 
   @Test
@@ -351,7 +355,7 @@ class FolderEndpointTest {
     }
     folder.shell(
         """
-        b=.skerry-sync/staging/batch; mkdir $b
+        b=../batch; mkdir "$state/staging/batch"; ln -s "$state/staging/batch" $b
         cp new $b/0-staged
         mv swapped $b/1-swapped; cp new swapped
         printf edit > edited; mv edited $b/2-edited; cp new edited
@@ -368,19 +372,19 @@ class FolderEndpointTest {
     assertEquals(List.of("edit"), folder.conflictCopies("edited"));
     assertEquals(List.of("edit"), folder.conflictCopies("retaken"));
     assertEquals(8, folder.endpoint.list("").size());
-    assertEquals("1-swapped\nindex", folder.shell("ls .skerry-sync/kept/*"));
+    assertEquals("1-swapped\nindex", folder.shell("ls \"$state\"/kept/*"));
   }
 
   @Test
   void aDeletionIsNotUndoneBecauseItsBatchCannotBeRenamed() throws Exception {
     folder.write("f", "x");
-    folder.shell("rmdir .skerry-sync/kept; touch .skerry-sync/kept");
+    folder.shell("rmdir \"$state\"/kept; touch \"$state\"/kept");
     folder.apply("f", DELETE);
     folder.endpoint.identity();
-    folder.shell("rm .skerry-sync/kept");
+    folder.shell("rm \"$state\"/kept");
     folder.reopen();
     assertEquals(Map.of(), folder.endpoint.list(""));
-    assertEquals("x", folder.shell("ls .skerry-sync/staging; cat .skerry-sync/kept/*/*-f"));
+    assertEquals("x", folder.shell("ls \"$state\"/staging; cat \"$state\"/kept/*/*-f"));
   }
 
   @Test

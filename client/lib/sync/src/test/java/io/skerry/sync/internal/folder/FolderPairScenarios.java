@@ -138,13 +138,13 @@ abstract class FolderPairScenarios {
   @Test
   void watchesFollowTheRules() throws Exception {
     local.shell("mkdir -p d/cache/x private; echo cache/ >d/.skerryignore");
-    local.shell("echo /private >.skerry-sync/ignore; echo '!private' >.skerryignore");
+    local.shell("echo /private >$state/ignore; echo '!private' >.skerryignore");
     SyncPair pair = local.pairWith(remote, state);
     pair.watch(() -> {});
     assertEquals(List.of(), pair.sync(Scan.CHANGES).problems());
     assertEquals(List.of("d"), watched("d", "d/cache", "d/cache/x", "private"));
     assertEquals("d g", remote.shell("echo *"));
-    local.shell(": >d/.skerryignore; : >.skerry-sync/ignore");
+    local.shell(": >d/.skerryignore; : >$state/ignore");
     pair.sync(Scan.CHANGES);
     assertEquals(List.of("d/cache/x", "private"), watched("d/cache/x", "private"));
     assertEquals("d/cache/x private", remote.shell("echo d/cache/* p*"));

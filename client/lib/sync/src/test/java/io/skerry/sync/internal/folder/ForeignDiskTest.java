@@ -75,7 +75,7 @@ class ForeignDiskTest {
 
   private void open(Disk disk) throws IOException {
     local = new TestFolder(disk.create().getPath("folder").toAbsolutePath(), DiskBackend.PORTABLE);
-    remote = new TestFolder(temp);
+    remote = new TestFolder(temp.resolve("remote"));
     state = SyncState.inMemory();
   }
 
@@ -296,7 +296,7 @@ class ForeignDiskTest {
   @EnumSource
   void anotherSpellingDoesNotEvadeARuleOfTheDevice(Disk disk) throws Exception {
     open(disk);
-    local.write(".skerry-sync/ignore", "/.git/hooks\n/.git/config\n");
+    Files.writeString(local.state.resolve("ignore"), "/.git/hooks\n/.git/config\n");
     for (String path : List.of("Hooks/post-checkout", "CONFIG", "con\ufb01g", "HEAD")) {
       remote.write(".git/" + path, "x");
     }

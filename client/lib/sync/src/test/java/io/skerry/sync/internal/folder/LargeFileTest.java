@@ -73,7 +73,7 @@ class LargeFileTest {
 
   private void assertRead(long since, long limit) throws IOException {
     long read = bytesRead() - since;
-    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp)) {
+    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp, "")) {
       assumingThat(root.recordsEveryWrite(), () -> assertTrue(read < limit, read + " bytes"));
     }
   }
@@ -137,7 +137,7 @@ class LargeFileTest {
   @ValueSource(ints = {MIB, 9 * MIB})
   void editDuringTheCopyLeavesNothingToResume(int length) throws IOException {
     try (FileSink sink = (FileSink) replacement();
-        Descriptor root = LinuxDescriptor.openRoot(folder.root);
+        Descriptor root = LinuxDescriptor.openRoot(folder.root, "");
         FileSource source = FileSource.open(root, "f", basis)) {
       sink.write(OLD, 0, 3);
       edit();

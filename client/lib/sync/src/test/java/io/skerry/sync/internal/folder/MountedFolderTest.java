@@ -73,10 +73,10 @@ class MountedFolderTest {
   }
 
   @Test
-  void otherMountIsUnknown() throws Exception {
+  void otherMountIsUnknown(@TempDir Path state) throws Exception {
     // Java sees only the device, which a bind mount shares.
     mount(backend == DiskBackend.LINUX ? "mount --bind disk disk" : TMPFS);
-    try (TestFolder folder = new TestFolder(temp, backend)) {
+    try (TestFolder folder = new TestFolder(temp, state, backend)) {
       assertEquals(
           Entry.Type.UNKNOWN, folder.endpoint.list("").getOrDefault("disk", Entry.ABSENT).type());
       assertEquals(Entry.Type.UNKNOWN, folder.endpoint.stat("disk/f").type());
@@ -152,7 +152,7 @@ class MountedFolderTest {
 
   @Test
   void scenario9FullDiskEvictsLocalTrashAndNeverNamesAPartialFile() throws Exception {
-    try (TestFolder folder = new TestFolder(mount(TMPFS), backend)) {
+    try (TestFolder folder = new TestFolder(mount(TMPFS).resolve("folder"), backend)) {
       String large = "x".repeat(3 << 20);
       folder.apply("old", folder.write("old", large), new Operation.Delete());
       folder.apply("f", content(large));

@@ -26,15 +26,16 @@ import java.util.Optional;
 import java.util.Random;
 
 /// A folder with its endpoint, and the actions of its user.
-final class TestFolder implements AutoCloseable {
+public final class TestFolder implements AutoCloseable {
   /// The `@ResourceLock` of every test that uses a folder or starts a process. While a process
   /// starts, it holds copies of all our descriptors, so a file that another test has closed would
   /// still have a writer.
-  static final String LOCK = "io.skerry.sync.internal.folder.TestFolder";
+  public static final String LOCK = "io.skerry.sync.internal.folder.TestFolder";
 
   static final Attributes ATTRIBUTES = new Attributes(0640, 1_600_000_000 * Stat.SECOND, "");
 
   final Path root;
+  final Path state;
   FolderEndpoint endpoint;
 
   private final DiskBackend backend;
@@ -44,9 +45,16 @@ final class TestFolder implements AutoCloseable {
   }
 
   TestFolder(Path root, DiskBackend backend) throws IOException {
+    this(root, root.resolveSibling(root.getFileName() + "-state"), backend);
+  }
+
+  TestFolder(Path root, Path state, DiskBackend backend) throws IOException {
+    this.state = state;
     this.backend = backend;
     this.root = Files.createDirectories(root);
-    endpoint = FolderEndpoint.open(root, backend, "laptop", notice -> {});
+    endpoint =
+        FolderEndpoint.open(
+            root, backend, id -> Files.createDirectories(state), "laptop", notice -> {});
   }
 
   SyncPair pairWith(TestFolder remote, SyncState state) {
@@ -60,7 +68,9 @@ final class TestFolder implements AutoCloseable {
 
   void reopen() throws IOException {
     endpoint.close();
-    endpoint = FolderEndpoint.open(root, backend, "laptop", notice -> {});
+    endpoint =
+        FolderEndpoint.open(
+            root, backend, id -> Files.createDirectories(state), "laptop", notice -> {});
   }
 
   static Operation.Write content(String text) {
@@ -73,7 +83,7 @@ final class TestFolder implements AutoCloseable {
     return bytes;
   }
 
-  static String shell(Path directory, String script) throws Exception {
+  public static String shell(Path directory, String script) throws Exception {
     Process process =
         new ProcessBuilder("sh", "-ec", script)
             .directory(directory.toFile())
@@ -84,8 +94,9 @@ final class TestFolder implements AutoCloseable {
     return output.strip();
   }
 
+  /// Runs a script in the root, with the state directory in `$state`.
   String shell(String script) throws Exception {
-    return shell(root, script);
+    return shell(root, "state='" + state + "'; " + script);
   }
 
   Entry write(String path, String text) throws IOException {
@@ -139,7 +150,7 @@ final class TestFolder implements AutoCloseable {
       action.run();
       return;
     }
-    shell("chown -R 65534 .; chmod a+x ..");
+    shell("chown -R 65534 . \"$state\"; chmod a+x ..");
     var setfsuid = NativeLibrary.getProcess().getFunction("setfsuid");
     setfsuid.invokeInt(new Object[] {65534});
     try {
