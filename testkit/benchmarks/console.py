@@ -73,6 +73,7 @@ with isolated([], warm=not options.no_warm) as (stack, scratch):
     stack.enter_context(spawn("skerry", SKERRY, "server", "standalone"))
     wait_for("skerry", (scratch / "server/standalone.ready").exists)
     command = SKERRY, "console", "--shared", "--listen", f"127.0.0.1:{PORT}", "--dir", scratch / "console"
+    command += ("--no-loopback-tls",)
     console = stack.enter_context(spawn("console", *command, env=os.environ | dict(SKERRY_JAVA_OPTS="-Xmx512m")))
     wait_for("the console", lambda: f":{PORT}/" in run(SKERRY, "console", "link"))
     admin = Browser(run(SKERRY, "console", "link"))

@@ -122,7 +122,7 @@ def new_skerry_key(_=None):
 
 
 def start_skerry():
-    process = stack.enter_context(spawn("skerry", SKERRY, "server", "standalone"))
+    process = stack.enter_context(spawn("skerry", SKERRY, "server", "standalone", "--no-loopback-tls"))
     wait_for("skerry", (scratch / "server/standalone.ready").exists)
     return process, Client(*new_skerry_key())
 
@@ -206,7 +206,7 @@ def heap():
         return
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         clients = [Client(9600, key) for _, key in pool.map(new_skerry_key, range(options.active_keys))]
-    command = SKERRY, "s3", "serve", "--listen", "127.0.0.1:9600", "--dir", scratch / "gateway"
+    command = SKERRY, "s3", "serve", "--no-loopback-tls", "--listen", "127.0.0.1:9600", "--dir", scratch / "gateway"
     with spawn("gateway", *command, env=os.environ | dict(SKERRY_JAVA_OPTS="-Xmx512m")) as gateway:
         wait_for("the gateway", lambda: clients[0].list("none/") == [])
         parts = [LARGE] * -(-options.upload_mib * MIB // len(LARGE))

@@ -78,7 +78,8 @@ class Site:
     def __init__(self, name, port, *prefix):
         self.name = name
         self.command = *prefix, "env", f"SKERRY_DIR={work / name}", f"XDG_STATE_HOME={work}/state-{name}", launcher
-        self.server = Process(f"server-{name}", *self.command, "server", "standalone", "--port", port).start("is ready")
+        server = "server", "standalone", "--no-loopback-tls", "--port", port
+        self.server = Process(f"server-{name}", *self.command, *server).start("is ready")
 
     def skerry(self, *arguments, input=""):
         command = [*self.command, *arguments]

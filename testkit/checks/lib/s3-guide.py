@@ -48,8 +48,9 @@ def fill_in(user, text):
         return text.replace("KEY", setting("aws_access_key_id", "viewer"))
     if "CREATE SECRET" in text:
         text = text.replace("'KEY'", repr(setting("aws_access_key_id")))
+        text = text.replace("'FILE'", repr(setting("ca_bundle")))
         text = text.replace("'SECRET'", repr(setting("aws_secret_access_key")))
-        return text.replace("127.0.0.1:9430", setting("endpoint_url").removeprefix("http://"))
+        return text.replace("127.0.0.1:9430", setting("endpoint_url").removeprefix("https://"))
     return text
 
 

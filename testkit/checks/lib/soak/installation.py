@@ -84,7 +84,7 @@ class Installation:
         self.metadata = [self.start_server("metadata", name) for name in names]
         self.storage = [self.add_server("storage") for _ in range(5)]
         self.worker = self.add_server("worker", "w1")
-        self.gateway = self.admin.start("gateway", "s3", "serve", "--listen", GATEWAY)
+        self.gateway = self.admin.start("gateway", "s3", "serve", "--no-loopback-tls", "--listen", GATEWAY)
 
     def start_server(self, role, name):
         directory = self.root / name

@@ -3,6 +3,7 @@ package io.skerry.standalone;
 import io.skerry.console.SharedConsole;
 import io.skerry.daemon.config.ConsoleConfig;
 import io.skerry.daemon.config.S3Config;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.provision.local.LocalGateway;
 import io.skerry.s3.service.S3Listener;
 import io.skerry.s3.service.S3Service;
@@ -57,22 +58,24 @@ final class EmbeddedGateway implements AutoCloseable {
 
   /// Returns the enabled services, which have not been started.
   ///
+  /// @param loopbackTls false overrides `tls.loopback` of both
   /// @throws io.skerry.daemon.config.ConfigException if a configuration file is invalid
-  static List<EmbeddedGateway> configure(LocalGateway files) throws IOException {
+  static List<EmbeddedGateway> configure(LocalGateway files, boolean loopbackTls)
+      throws IOException {
     List<EmbeddedGateway> enabled = new ArrayList<>();
     boolean isNew = !Files.exists(files.configFile());
-    S3Config s3 = files.configure();
+    S3Config s3 = loopbackTls ? files.configure() : files.configure().withoutLoopbackTls();
     if (isNew && s3.listen().port() != files.preferredPort()) {
       LOG.warn(
-          "the S3 gateway uses port {} because another program has port {}; S3 clients that still"
-              + " use that port send their data to that program",
+          "the S3 gateway uses port {} because another program has port {}",
           s3.listen().port(),
           files.preferredPort());
     }
     if (s3.enabled()) {
       enabled.add(new EmbeddedGateway("S3 gateway", files.configFile(), () -> startS3(files, s3)));
     }
-    ConsoleConfig console = files.configureConsole();
+    ConsoleConfig console =
+        loopbackTls ? files.configureConsole() : files.configureConsole().withoutLoopbackTls();
     if (console.enabled()) {
       enabled.add(
           new EmbeddedGateway(
@@ -83,28 +86,27 @@ final class EmbeddedGateway implements AutoCloseable {
 
   private static Service startS3(LocalGateway files, S3Config config) throws IOException {
     S3Listener listener = S3Listener.of(config, files.dir(), files.host());
-    S3Service service = new S3Service(files.identity(), listener, config.statusListen());
+    S3Service service = new S3Service(files.identity(files.dir()), listener, config.statusListen());
     return new Service(
         service::close,
         service::awaitReady,
-        "S3 endpoint: " + service.endpoint() + trust(listener.selfSigned()));
+        "S3 endpoint: "
+            + service.endpoint()
+            + listener.selfSigned().map(it -> "\nS3 clients must trust " + it).orElse(""));
   }
 
   private static Service startConsole(LocalGateway files, ConsoleConfig config) throws IOException {
     GatewayListener listener =
-        GatewayListener.of(config, files.dir().resolve("console"), files.host(), List.of());
-    SharedConsole console = new SharedConsole(files.identity(), listener);
+        GatewayListener.of(config, files.consoleDir(), files.host(), List.of());
+    SharedConsole console = new SharedConsole(files.identity(files.consoleDir()), listener);
     return new Service(
         console::close,
         console::awaitReady,
         "Console: "
             + console.url()
-            + trust(listener.selfSigned())
-            + "; sign in with: skerry console link");
-  }
-
-  private static String trust(Optional<Path> selfSigned) {
-    return selfSigned.map(it -> " (clients must trust " + it + ")").orElse("");
+            + "; sign in with: "
+            + ShellCommand.of("skerry console link")
+            + listener.browserAdvice().map("\n"::concat).orElse(""));
   }
 
   void start() {

@@ -79,6 +79,13 @@ public final class Main {
   @Option(names = "--demo", description = "Create users alice and bob, and /demo instead of /data.")
   private boolean demo;
 
+  @Option(
+      names = "--no-loopback-tls",
+      description =
+          "Serve S3 and the console over plain HTTP on loopback. Only for a machine without other"
+              + " users.")
+  private boolean plainLoopback;
+
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   private boolean help;
 
@@ -146,7 +153,7 @@ public final class Main {
             reason -> exit(ExitCode.SOFTWARE, reason));
     server = Optional.of(opened);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.OK, ""), "shutdown"));
-    opened.start();
+    opened.start(!plainLoopback);
     LocalNode node = opened.metadataNode();
     String location =
         " at " + node.address() + (node.isLoopback() ? ", for this machine only" : "");

@@ -64,7 +64,12 @@ public final class StandaloneServer implements AutoCloseable {
   ///
   /// @throws ProvisionException if a node refuses to start; the caller must still close this server
   public void start() throws IOException {
-    gateways = configureGateways();
+    start(/* loopbackTls= */ true);
+  }
+
+  /// @param loopbackTls false overrides `tls.loopback` of the S3 gateway and the console
+  void start(boolean loopbackTls) throws IOException {
+    gateways = configureGateways(loopbackTls);
     startNode(metadataNode());
     // Only a new gateway delays readiness, because keys are printed with its registered endpoint.
     List<EmbeddedGateway> first = new LocalGateway(layout).hasIdentity() ? List.of() : gateways;
@@ -86,18 +91,18 @@ public final class StandaloneServer implements AutoCloseable {
     }
   }
 
-  private List<EmbeddedGateway> configureGateways() throws IOException {
+  private List<EmbeddedGateway> configureGateways(boolean loopbackTls) throws IOException {
     try {
-      return EmbeddedGateway.configure(new LocalGateway(layout));
+      return EmbeddedGateway.configure(new LocalGateway(layout), loopbackTls);
     } catch (ConfigException e) {
       throw ProvisionException.of(Daemon.describe(e));
     }
   }
 
-  /// Returns a line each for the S3 gateway and the console, unless disabled, with the URL or the
+  /// Returns the lines for the S3 gateway and the console, unless disabled, with the URL or the
   /// reason why there is none. Waits briefly for them to start.
   public List<String> gatewayStatus() {
-    return gateways.stream().map(EmbeddedGateway::awaitStart).toList();
+    return gateways.stream().flatMap(it -> it.awaitStart().lines()).toList();
   }
 
   public LocalNode metadataNode() {

@@ -81,6 +81,7 @@ final class TokenRows {
               CredentialRow.newBuilder()
                   .setSecret(ByteString.fromHex(device.keyHash()))
                   .setEndpoint(device.endpoint())
+                  .setEndpointCertificate(device.certificate())
                   .setConsoleUrl(device.consoleUrl())
                   .setRegisteredAtMillis(device.registeredAtMillis());
           case Credential.Link link -> fields(link);
@@ -159,6 +160,7 @@ final class TokenRows {
           case DEVICE ->
               new Credential.Device(
                   r.getEndpoint(),
+                  r.getEndpointCertificate(),
                   r.getConsoleUrl(),
                   r.getRegisteredAtMillis(),
                   HexFormat.of().formatHex(secret));

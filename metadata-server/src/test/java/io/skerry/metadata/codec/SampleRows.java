@@ -715,7 +715,7 @@ public final class SampleRows {
               1,
               Credential.NEVER,
               CredentialTerms.NONE,
-              new Credential.Device("https://s3.example", "", 5, "0a0b")),
+              new Credential.Device("https://s3.example", "", "", 5, "0a0b")),
           new Credential(
               "11ff11ff11ff11ff",
               Role.USER,

@@ -27,11 +27,14 @@ import io.skerry.provision.local.LocalGateway;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.StandaloneDirectory.Options;
 import io.skerry.standalone.StandaloneServer;
+import io.skerry.testkit.s3.TestGateway;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.Impostor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +49,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /// The standalone server, administered through the command line.
 @Tag("e2e")
@@ -132,7 +138,8 @@ class StandaloneTest {
     open(onPort(0)).close();
     LocalGateway gateway = new LocalGateway(new LocalLayout(dir()));
     int s3Port = gateway.configure().listen().port();
-    String endpoint = "http://127.0.0.1:" + s3Port;
+    String endpoint = "https://127.0.0.1:" + s3Port;
+    S3Client s3;
     try (StandaloneServer server = open(STORED)) {
       try (ServerSocket _ = new ServerSocket(s3Port, 1, InetAddress.getLoopbackAddress())) {
         server.start();
@@ -140,11 +147,14 @@ class StandaloneTest {
       }
       assertTrue(cli().succeed("namespace", "create", "more").contains("one replica"));
       await().atMost(TIMEOUT).until(() -> cli().succeed("s3", "key", "create").contains(endpoint));
+      s3 = TestGateway.client(cli().succeed("s3", "key", "create"));
+      s3.createBucket(it -> it.bucket("docs"));
       revokeGateway();
       try (Skerry admin = connect()) {
         Contents.write(admin.files(), "/more/file", content(FILES));
       }
     }
+    assertImpostorReceivesNothing(s3, endpoint);
     String health = cli().run(List.of("health", "--json", "--timeout", "1")).out();
     assertTrue(health.contains("\"code\":\"cluster-unreachable\""), health);
     assertRefused(
@@ -159,8 +169,18 @@ class StandaloneTest {
       server.start();
       assertArrayEquals(content(FILES), Contents.read(admin.files(), "/more/file"));
       assertEquals("S3 endpoint: " + endpoint, server.gatewayStatus().getFirst());
-      assertTrue(server.gatewayStatus().getLast().startsWith("Console: http://127.0.0.1:"));
+      assertTrue(server.gatewayStatus().get(2).startsWith("Console: https://127.0.0.1:"));
+      s3.headBucket(it -> it.bucket("docs")); // it keeps its certificate
       revokeGateway(); // it has a new identity
+    }
+  }
+
+  private void assertImpostorReceivesNothing(S3Client s3, String endpoint) throws IOException {
+    try (Impostor impostor = new Impostor(URI.create(endpoint), home.resolve("impostor"))) {
+      assertThrows(
+          SdkClientException.class,
+          () -> s3.putObject(it -> it.bucket("docs").key("a"), RequestBody.fromString("secret")));
+      assertEquals(List.of(), impostor.requests());
     }
   }
 
@@ -213,8 +233,10 @@ class StandaloneTest {
           credentials.listAll(CredentialKind.DEVICE).stream()
               .filter(it -> it.role() == Role.GATEWAY)
               .toList();
-      assertEquals(1, gateways.size(), gateways.toString());
-      var _ = credentials.revoke(CredentialKind.DEVICE, gateways.getFirst().id());
+      assertEquals(2, gateways.size(), "one each for S3 and the console: " + gateways);
+      for (CredentialStatus gateway : gateways) {
+        var _ = credentials.revoke(CredentialKind.DEVICE, gateway.id());
+      }
     }
   }
 

@@ -85,6 +85,21 @@ final class Browser implements AutoCloseable {
     find(".sidebar");
   }
 
+  /// Opens an address with a self-signed certificate, and accepts the browser's warning.
+  void acceptCertificate(String url) {
+    awaitCertificateWarning(url);
+    find("#details-button").click();
+    driver.executeScript("document.getElementById('proceed-link').click()");
+    find("#app");
+  }
+
+  /// Loads a URL, for which the browser must show its warning instead of the page.
+  void awaitCertificateWarning(String url) {
+    driver.get("about:blank");
+    driver.get(url);
+    awaitText("ERR_CERT_AUTHORITY_INVALID");
+  }
+
   /// Navigates to a page, such as `files?path=/demo`.
   void open(String page) {
     driver.executeScript("location.hash = arguments[0]", "#/" + page);

@@ -57,7 +57,7 @@ class ConsoleCommandTest {
   @Test
   void signsInWithoutServersAndReplacesUsedLink(LocalCluster cluster) throws Exception {
     Path file = home.resolve("link.txt");
-    try (Running running = new Running("--link-file", "link.txt");
+    try (Running running = new Running("--link-file", "link.txt", "--no-loopback-tls");
         TestConsole client = new TestConsole(cluster, "bob")) {
       assertNull(running.url().getFragment());
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -102,6 +102,9 @@ class ConsoleCommandTest {
     try (Running first = new Running();
         Running second = new Running()) {
       assertNotEquals(first.url().getPort(), second.url().getPort());
+      assertEquals("https", first.url().getScheme());
+      var plain = new Socket(InetAddress.getLoopbackAddress(), first.url().getPort());
+      assertEquals(400, TestConsole.rawStatus(plain, first.url().getAuthority(), "/"));
       assertRefused("cannot listen on 127.0.0.1", "--listen", first.url().getAuthority());
     }
   }
@@ -109,8 +112,8 @@ class ConsoleCommandTest {
   @Test
   void refusesUnsafeOptions(LocalCluster cluster) throws IOException {
     String otherKey = cluster.identity("bob").resolve("key.pem").toString();
-    assertRefused("requires TLS", "--listen", "0.0.0.0:9480");
-    assertRefused("used together", "--tls-cert", certificate);
+
+    assertRefused("given together", "--tls-cert", certificate);
     assertRefused("not a PEM certificate", "--tls-cert", key, "--tls-key", key);
     assertRefused(
         "not an unencrypted PEM key", "--tls-cert", certificate, "--tls-key", certificate);

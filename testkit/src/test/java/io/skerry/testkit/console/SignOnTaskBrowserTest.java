@@ -66,6 +66,7 @@ class SignOnTaskBrowserTest {
           "--client-secret-file=" + secret,
           "--admit=staff");
       url = admin.succeed("console", "link").replaceFirst("/#.*", "");
+      browser.acceptCertificate(url);
 
       signIn("dave"); // an account exists from its first sign-in
       signOut();

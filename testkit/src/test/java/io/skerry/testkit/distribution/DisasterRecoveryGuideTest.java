@@ -38,7 +38,7 @@ class DisasterRecoveryGuideTest {
       unset SKERRY_CONFIG SKERRY_DIR XDG_STATE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR; \
       [ $1 = alice -o $1 = bob ] || export SKERRY_DIR=~/server; timeout 180 bash -c "$2" )
       start() { HOME=$PWD/home/$1 skerry server standalone --dir home/$1/server --port 0 \
-      2>$1.log & }
+      --no-loopback-tls 2>$1.log & }
       ready() { timeout 180 sh -c "until grep -s 'S3 endpoint' $1.log; do sleep 0.2; done"; }
       move_dns() { sed -n 's|.*S3 endpoint: http://\\([0-9.:]*\\).*|\\1|p' $1.log >dns; }
       setting() { sed -n "s/^$1 = //p" ~/.aws/config; }

@@ -40,12 +40,13 @@ class S3GuideTest {
       [ $1 = administrator ] || unset SKERRY_DIR; timeout 120 bash -c "$2" )
       setting() { sed -n "/^.profile $1.$/,/^\\[/s/^$2 = //p" ~/.aws/config; }
       s3() { curl -sS --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 \
+      --cacert "$(setting $1 ca_bundle)" \
       -u "$(setting $1 aws_access_key_id):$(setting $1 aws_secret_access_key)" \
       -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -H 'content-type: text/plain' "${@:3}" \
       "$(setting $1 endpoint_url)/$2"; }
       export -f setting s3
       skerry server standalone --port 0 2>server.log &
-      until grep -s S3 server.log || ! kill -0 $!; do sleep 0.2; done # prints "S3 endpoint: http://127"
+      until grep -s S3 server.log || ! kill -0 $!; do sleep 0.2; done # prints "S3 endpoint: https:"
       for u in alice bob; do as $u "$(skerry user invite $u --groups team 2>/dev/null)"; done
       skerry mkdir /data/team && skerry share add /data/team group:team --write
       """;

@@ -16,14 +16,17 @@ import io.skerry.transport.security.Pem;
 import io.skerry.web.ListenAddress;
 import io.skerry.web.SelfSignedCertificate;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -113,8 +116,24 @@ public final class TestGateway implements AutoCloseable {
 
   public S3ClientBuilder clientBuilder(NewS3Key key) {
     var http = UrlConnectionHttpClient.builder();
-    certificate.ifPresent(it -> http.tlsTrustManagersProvider(() -> trust(it)));
+    certificate.ifPresent(it -> http.tlsTrustManagersProvider(() -> trust(it.file())));
     return clientBuilder(endpoint(), credentials(key)).httpClientBuilder(http);
+  }
+
+  /// Returns a client with the settings that `skerry s3 key create` printed.
+  public static S3Client client(String profile) throws IOException {
+    Properties settings = new Properties();
+    settings.load(new StringReader(profile));
+    var key =
+        AwsBasicCredentials.create(
+            settings.getProperty("aws_access_key_id"),
+            settings.getProperty("aws_secret_access_key"));
+    Path bundle = Path.of(settings.getProperty("ca_bundle"));
+    return clientBuilder(
+            URI.create(settings.getProperty("endpoint_url")), StaticCredentialsProvider.create(key))
+        .httpClientBuilder(
+            UrlConnectionHttpClient.builder().tlsTrustManagersProvider(() -> trust(bundle)))
+        .build();
   }
 
   /// Prepares a client for any gateway without TLS.
@@ -145,12 +164,12 @@ public final class TestGateway implements AutoCloseable {
         AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
   }
 
-  private static TrustManager[] trust(SelfSignedCertificate certificate) {
+  private static TrustManager[] trust(Path certificate) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
       store.setCertificateEntry(
-          "gateway", Pem.certificates(Files.readString(certificate.file())).getFirst());
+          "gateway", Pem.certificates(Files.readString(certificate)).getFirst());
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(store);
       return factory.getTrustManagers();

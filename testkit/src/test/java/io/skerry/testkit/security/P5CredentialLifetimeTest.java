@@ -55,7 +55,8 @@ class P5CredentialLifetimeTest {
       cluster.awaitStorageNodesUp(1);
       ClientConfig device = join(cluster, Role.USER, "alice", directory);
       try (Skerry alice = Skerry.connect(device);
-          Skerry client = Skerry.connect(join(cluster, Role.GATEWAY, "s3", directory))) {
+          Skerry client = Skerry.connect(join(cluster, Role.GATEWAY, "s3", directory));
+          Skerry web = Skerry.connect(join(cluster, Role.GATEWAY, "console", directory))) {
         Gateway gateway = client.files().extension(Gateway.class);
         NewS3Key key = newKey(alice, TokenScope.FULL);
         assertBucketNamespaceIsUsable(admin, gateway, key);
@@ -63,12 +64,12 @@ class P5CredentialLifetimeTest {
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
         assertRevokedGatewayLosesAccessAndEndpoint(cluster, cli, key);
 
-        ConsoleGateway console = client.files().extension(ConsoleGateway.class);
+        ConsoleGateway console = web.files().extension(ConsoleGateway.class);
         String link = newLink(console, alice);
         rotateMasterKey(cli, admin);
         rotateMacSecret(admin);
         try (Skerry signer = connect(gateway, key)) {
-          rotateCa(admin, List.of(admin, alice, client));
+          rotateCa(admin, List.of(admin, alice, client, web));
           await()
               .atMost(TIMEOUT)
               .ignoreExceptions()

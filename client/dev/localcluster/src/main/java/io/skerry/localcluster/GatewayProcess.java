@@ -96,6 +96,9 @@ public record GatewayProcess(LocalLayout layout) {
     List<String> options = new ArrayList<>(List.of("--listen=" + config.listen()));
     config.tls().certificate().ifPresent(it -> options.add("--tls-cert=" + it));
     config.tls().key().ifPresent(it -> options.add("--tls-key=" + it));
+    if (!config.tls().loopback()) {
+      options.add("--no-loopback-tls");
+    }
     config.publicUrl().ifPresent(it -> options.add("--public-url=" + it));
     config.domain().ifPresent(it -> options.add("--domain=" + it));
     config.statusListen().ifPresent(it -> options.add("--status-listen=" + it));

@@ -42,9 +42,11 @@ public final class S3Server implements AutoCloseable {
   /// @param publicUrl the URL to register instead of the listen address, such as a load balancer's
   /// @param domain a host name under which `BUCKET.domain` addresses a bucket, as
   ///   `BUCKET.localhost` always does
-  public record Options(ListenAddress address, Optional<URI> publicUrl, Optional<String> domain) {
+  /// @param certificate the PEM certificate that the cluster gives to clients; may be empty
+  public record Options(
+      ListenAddress address, Optional<URI> publicUrl, Optional<String> domain, String certificate) {
     public static Options of(ListenAddress address) {
-      return new Options(address, Optional.empty(), Optional.empty());
+      return new Options(address, Optional.empty(), Optional.empty(), "");
     }
   }
 
@@ -59,7 +61,7 @@ public final class S3Server implements AutoCloseable {
             new WebServer.Settings("s3", MAX_CONNECTIONS, S3Server::configure),
             handler);
     endpoint = URI.create(options.publicUrl().orElse(server.uri()).toString().replaceAll("/$", ""));
-    registration = new Registration(endpoint, gateway::register);
+    registration = new Registration(endpoint, url -> gateway.register(url, options.certificate()));
   }
 
   private static void configure(HttpConfiguration http) {

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// How clients reach a gateway: without TLS only on loopback, and otherwise with the operator's
-/// certificate or a self-signed one.
+/// How clients reach a gateway or console: with the operator's certificate or a self-signed one.
+/// Loopback is no exception by default, because any local user can listen on a free port (ADR
+/// 0070).
 ///
 /// @param publicUrl replaces the listen address in URLs, for example with a load balancer's
 /// @param selfSigned the certificate file that clients must be told to trust, if there is one
@@ -45,7 +46,7 @@ public record GatewayListener(
     if (tls.certificate().isPresent()) {
       certificate =
           Optional.of(ServerCertificate.read(tls.certificate().get(), tls.key().orElseThrow()));
-    } else if (!socket.getAddress().isLoopbackAddress()) {
+    } else if (tls.loopback() || !socket.getAddress().isLoopbackAddress()) {
       var stored = new SelfSignedCertificate(dir.resolve("tls"));
       certificate = Optional.of(stored.obtain(hosts(config, socket, host, names), Instant.now()));
       selfSigned = Optional.of(stored.file());
@@ -66,11 +67,20 @@ public record GatewayListener(
       if (hosts.isEmpty()) {
         hosts.add(InetAddress.getLocalHost().getCanonicalHostName());
       }
-      hosts.addAll(List.of("localhost", "127.0.0.1"));
     } else {
       hosts.add(config.listen().host());
     }
+    if (socket.getAddress().isAnyLocalAddress() || socket.getAddress().isLoopbackAddress()) {
+      hosts.addAll(List.of("localhost", "127.0.0.1"));
+    }
     return List.copyOf(hosts);
+  }
+
+  /// Returns what to tell the user of a browser about a self-signed certificate.
+  public Optional<String> browserAdvice() {
+    return selfSigned.map(file ->
+        "Browsers must trust %s (SHA-256 %s); after that, never accept a warning for this address"
+            .formatted(file, address.certificate().orElseThrow().fingerprint()));
   }
 
   /// Returns the URL for clients, without a final slash.

@@ -19,9 +19,7 @@ public record ListenAddress(InetSocketAddress socket, Optional<ServerCertificate
     }
     if (certificate.isEmpty() && !socket.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException(
-          socket.getHostString()
-              + " is not a loopback address and requires TLS; pass --tls-cert and --tls-key, or"
-              + " forward the port with ssh -L");
+          socket.getHostString() + " is not a loopback address and requires TLS");
     }
   }
 

@@ -8,8 +8,11 @@ import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -58,6 +61,19 @@ public record SelfSignedCertificate(Path dir) {
   /// @param hosts names, wildcard names and IP addresses without brackets; the first is preferred
   ///   for URLs
   public ServerCertificate obtain(List<String> hosts, Instant now) throws IOException {
+    Files.createDirectories(dir);
+    // A user's consoles share the directory, and must not mix their keys and certificates.
+    synchronized (SelfSignedCertificate.class) {
+      try (FileChannel lock =
+              FileChannel.open(
+                  dir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileLock _ = lock.lock()) {
+        return readOrReplace(hosts, now);
+      }
+    }
+  }
+
+  private ServerCertificate readOrReplace(List<String> hosts, Instant now) throws IOException {
     Path keyFile = dir.resolve("key.pem");
     if (Files.exists(file())) {
       ServerCertificate stored = ServerCertificate.read(file(), keyFile);
@@ -67,7 +83,6 @@ public record SelfSignedCertificate(Path dir) {
       // After a crash, the old certificate must not be found beside the new key.
       Files.delete(file());
     }
-    Files.createDirectories(dir);
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));

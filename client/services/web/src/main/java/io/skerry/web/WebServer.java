@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -14,6 +14,7 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -56,7 +57,7 @@ public final class WebServer implements AutoCloseable {
     ServerConnector connector = connector(server, address, settings, tls.orElse(null));
     server.addConnector(connector);
     server.addBean(new NetworkConnectionLimit(settings.maxConnections(), server));
-    server.setHandler(handler);
+    server.setHandler(tls.isPresent() ? new PlainHttpRefusal(handler) : handler);
     try {
       server.start();
       uri =
@@ -106,12 +107,16 @@ public final class WebServer implements AutoCloseable {
     http.setHeaderCacheCaseSensitive(true);
     http.addCustomizer(new SecureRequestCustomizer(false)); // the handler checks the host
     settings.http().accept(http);
+    HttpConnectionFactory plain = new HttpConnectionFactory(http);
     ServerConnector connector =
-        new ServerConnector(
-            server,
-            1,
-            1,
-            AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(http)));
+        tls == null
+            ? new ServerConnector(server, 1, 1, plain)
+            : new ServerConnector(
+                server,
+                1,
+                1,
+                new DetectorConnectionFactory(new SslConnectionFactory(tls, plain.getProtocol())),
+                plain);
     connector.setHost(address.socket().getAddress().getHostAddress());
     connector.setPort(address.socket().getPort());
     connector.setAcceptQueueSize(settings.maxConnections());

@@ -90,6 +90,8 @@ final class ServerProcess implements AutoCloseable {
     command.addAll(List.of("-Djava.io.tmpdir=" + directory, "-Duser.home=" + directory));
     command.addAll(
         List.of("-cp", classPath(), MAIN_CLASS, "--dir", "cluster", "--port", "0", "--demo"));
+    // The server and its keys end with the tests, whose S3 clients then need no trust store.
+    command.add("--no-loopback-tls");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     // Nothing may lead the server to the user's own configuration, credentials or JVM agents.
     builder.environment().keySet().retainAll(List.of("PATH", "LD_LIBRARY_PATH"));

@@ -48,14 +48,20 @@ public record Credential(
   /// A machine that redeemed a join token.
   ///
   /// @param endpoint the S3 URL that a gateway registered; otherwise empty
-  /// @param consoleUrl likewise for a shared console
+  /// @param certificate the self-signed certificate of that endpoint, in PEM; may be empty
+  /// @param consoleUrl the URL that a shared console registered; otherwise empty
   /// @param keyHash SHA-256 of the public key, in hex, by which a mirror partner recognizes it
-  public record Device(String endpoint, String consoleUrl, long registeredAtMillis, String keyHash)
+  public record Device(
+      String endpoint,
+      String certificate,
+      String consoleUrl,
+      long registeredAtMillis,
+      String keyHash)
       implements Detail {
     public static final Duration CERTIFICATE_TTL = Duration.ofDays(90);
 
     public static Device of(String keyHash) {
-      return new Device("", "", 0, keyHash);
+      return new Device("", "", "", 0, keyHash);
     }
   }
 

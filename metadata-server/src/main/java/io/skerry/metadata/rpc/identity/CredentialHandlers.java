@@ -58,6 +58,7 @@ import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.WorkloadAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -221,7 +222,19 @@ public final class CredentialHandlers implements BindableService {
   private FindConsoleReply findConsole() {
     var _ = resolver.root();
     var _ = caller();
-    return FindConsoleReply.newBuilder().setUrl(resolver.snapshot().consoleUrl()).build();
+    RootGroupSnapshot rows = resolver.snapshot();
+    String endpoint = rows.gatewayEndpoint();
+    return FindConsoleReply.newBuilder()
+        .setUrl(rows.consoleUrl())
+        .setS3Endpoint(endpoint)
+        .setS3Certificate(
+            rows.gateways().stream()
+                .map(it -> (Credential.Device) it.detail())
+                .filter(it -> it.endpoint().equals(endpoint))
+                .max(Comparator.comparingLong(Credential.Device::registeredAtMillis))
+                .map(Credential.Device::certificate)
+                .orElse(""))
+        .build();
   }
 
   private PrepareBucketsReply prepareBuckets() {

@@ -95,7 +95,11 @@ public final class GatewayHandlers implements BindableService {
         root,
         Caller.SERVICE,
         new RegisterGateway(
-            mutations.nowMillis(), device, request.getEndpoint(), request.getConsole()));
+            mutations.nowMillis(),
+            device,
+            request.getEndpoint(),
+            request.getCertificate(),
+            request.getConsole()));
     Audit.record(caller.principal(), "RegisterGateway " + request.getEndpoint(), "done");
     return RegisterGatewayReply.getDefaultInstance();
   }

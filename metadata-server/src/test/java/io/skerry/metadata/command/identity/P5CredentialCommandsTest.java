@@ -288,11 +288,26 @@ class P5CredentialCommandsTest {
   @Test
   void endpointCannotInjectConfiguration() {
     RowKey<Credential> gateway = device(Role.GATEWAY, "s3", TokenScope.FULL, "").key();
-    runOk(new RegisterGateway(1, gateway, "http://[::1]:9000", false));
-    runOk(new RegisterGateway(1, gateway, "https://s3.example.com/files", false));
+    runOk(new RegisterGateway(1, gateway, "http://[::1]:9000", "", false));
+    runOk(new RegisterGateway(1, gateway, "https://s3.example.com/files", "", false));
     for (String url :
         List.of("", "ftp://a", "https://a\ncredential_process = sh", "http://$(id)")) {
-      assertRejected(ErrorCode.INVALID_ARGUMENT, new RegisterGateway(1, gateway, url, false));
+      assertRejected(ErrorCode.INVALID_ARGUMENT, new RegisterGateway(1, gateway, url, "", false));
+    }
+    assertRejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new RegisterGateway(1, gateway, "https://a", "-----BEGIN PRIVATE KEY-----", false));
+  }
+
+  @Test
+  void gatewayKeepsItsKindOfService() {
+    for (boolean console : List.of(false, true)) {
+      RowKey<Credential> gateway = device(Role.GATEWAY, "gw-" + console, TokenScope.FULL, "").key();
+      runOk(new RegisterGateway(1, gateway, "https://first.example", "", console));
+      assertRejected(
+          ErrorCode.NOT_PERMITTED,
+          new RegisterGateway(2, gateway, "https://other.example", "", !console));
+      runOk(new RegisterGateway(3, gateway, "https://moved.example", "", console));
     }
   }
 

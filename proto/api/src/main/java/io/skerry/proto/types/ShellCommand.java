@@ -1,6 +1,5 @@
 package io.skerry.proto.types;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,21 +14,6 @@ import java.util.stream.Collectors;
 /// Other users choose the names in a path, so no value may be able to run anything or act as an
 /// option. `PrintedCommandTest` checks that every command with a value is built here.
 public final class ShellCommand {
-  private static final String CONTROL = "\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}";
-
-  /// What `cmd` interprets, also within single quotes. The launcher for Windows is a batch file, so
-  /// this applies to the arguments that PowerShell passes as well, unless they contain a space.
-  private static final String OPERATORS = "&|<>^";
-
-  /// What no quoting protects in both `cmd` and PowerShell: quotes, and the start of a variable.
-  private static final String UNQUOTABLE = "[" + CONTROL + "\"\\u2018-\\u201E]|%(?=[A-Za-z_=])";
-
-  /// What a shell expands within double quotes.
-  private static final String EXPANDED = "$`!";
-
-  private static final Pattern ESCAPED =
-      Pattern.compile(UNQUOTABLE + "|['\\\\" + OPERATORS + EXPANDED + "]");
-
   /// @param operand whether the word starts with a value, which a parser must not take as an option
   private record Word(String text, boolean operand) {
     boolean isOption() {
@@ -85,7 +69,7 @@ public final class ShellCommand {
 
   /// Returns the command that sets an environment variable in a POSIX shell.
   public static String export(String variable, Object value) {
-    return "export " + variable + '=' + quoteForPosix(value.toString());
+    return "export " + variable + '=' + ShellWord.quote(value.toString());
   }
 
   /// Returns the command for the shells of the system that this process runs on.
@@ -95,15 +79,9 @@ public final class ShellCommand {
   }
 
   /// Returns the command for the shells of a system, on one line and without control characters.
-  ///
-  /// The POSIX form is exact. It runs nothing else on Windows either, where a server's message may
-  /// be read. In the Windows form, `?` replaces what `cmd` and PowerShell cannot both quote.
   public String format(OperatingSystem system) {
     return arguments().stream()
-        .map(
-            system == OperatingSystem.WINDOWS
-                ? ShellCommand::quoteForWindows
-                : ShellCommand::quoteForPosix)
+        .map(word -> ShellWord.quote(word, system))
         .collect(Collectors.joining(" "));
   }
 
@@ -129,52 +107,5 @@ public final class ShellCommand {
       front.addAll(back);
     }
     return front;
-  }
-
-  private static String quoteForPosix(String word) {
-    if (word.matches("(?!=)[\\w./:@+=,-]+")) {
-      return word;
-    }
-    if (!Pattern.compile(UNQUOTABLE).matcher(word).find()) {
-      // In fish, a backslash is special within single quotes.
-      if (!hasAny(word, "'\\" + OPERATORS)) {
-        return "'" + word + "'";
-      }
-      if (!hasAny(word, "\\" + EXPANDED) && !exposesOperator(word)) {
-        return '"' + word + '"';
-      }
-    }
-    // A shell without dollar-single-quotes (POSIX.1-2024) reads this as other, harmless text.
-    return "$'" + ESCAPED.matcher(word).replaceAll(match -> octal(match.group())) + "'";
-  }
-
-  private static String octal(String character) {
-    StringBuilder escapes = new StringBuilder();
-    for (byte value : character.getBytes(StandardCharsets.UTF_8)) {
-      escapes.append("\\%03o".formatted(value & 0xff));
-    }
-    return Matcher.quoteReplacement(escapes.toString());
-  }
-
-  private static String quoteForWindows(String text) {
-    if (text.matches("[\\w./:=\\\\-]+")) {
-      return text;
-    }
-    String word = text.replaceAll(UNQUOTABLE, "?");
-    String doubled = word.replaceFirst("(\\\\+)$", "$1$1");
-    if (!word.contains("'") && (hasAny(word, EXPANDED) || exposesOperator(word))) {
-      // Correct in PowerShell, and harmless in cmd.
-      return hasAny(word, OPERATORS) ? "'\"" + doubled + "\"'" : "'" + word + "'";
-    }
-    String unsafe = EXPANDED + (exposesOperator(word) ? OPERATORS : "");
-    return '"' + doubled.replaceAll("[" + unsafe + "]", "?") + '"';
-  }
-
-  private static boolean exposesOperator(String word) {
-    return hasAny(word, OPERATORS) && !word.contains(" ");
-  }
-
-  private static boolean hasAny(String word, String characters) {
-    return word.chars().anyMatch(it -> characters.indexOf(it) >= 0);
   }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// [IllegalArgumentException] for invalid values.
 public record ConsoleConfig(
     @Key(doc = "Whether to run the shared console.", defaultValue = "true") boolean enabled,
-    @Key(doc = "Address for browsers. Any address other than loopback uses TLS.") HostPort listen,
+    @Key(doc = "Address for browsers.") HostPort listen,
     GatewayConfig.Tls tls,
     @Key(doc = "HTTPS URL that people use, if it differs from the listen address.")
         Optional<String> publicUrl)
@@ -21,6 +21,12 @@ public record ConsoleConfig(
         .isPresent()) {
       throw new IllegalArgumentException("the public URL must begin with https://");
     }
+  }
+
+  /// Returns the same settings with `tls.loopback` off.
+  public ConsoleConfig withoutLoopbackTls() {
+    return new ConsoleConfig(
+        enabled, listen, new Tls(tls.certificate(), tls.key(), false), publicUrl);
   }
 
   /// Reads and validates the file.

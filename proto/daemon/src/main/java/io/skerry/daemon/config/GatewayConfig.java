@@ -13,11 +13,17 @@ public interface GatewayConfig {
 
   Optional<String> publicUrl();
 
-  /// The operator's certificate for HTTPS clients.
+  /// How the gateway uses TLS.
   record Tls(
       @Key(doc = "PEM certificate chain for HTTPS. By default, TLS uses a self-signed one.")
           Optional<Path> certificate,
-      @Key(doc = "PEM private key of that certificate, unencrypted.") Optional<Path> key) {
+      @Key(doc = "PEM private key of that certificate, unencrypted.") Optional<Path> key,
+      @Key(
+              doc =
+                  "Whether to use TLS on loopback too. Without it, another local user can take the"
+                      + " port of a stopped server and receive files and credentials.",
+              defaultValue = "true")
+          boolean loopback) {
     public Tls {
       if (certificate.isPresent() != key.isPresent()) {
         throw new IllegalArgumentException("a TLS certificate and its key must be given together");

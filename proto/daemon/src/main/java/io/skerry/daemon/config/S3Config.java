@@ -9,7 +9,7 @@ import java.util.Optional;
 /// values.
 public record S3Config(
     @Key(doc = "Whether to run the S3 gateway.", defaultValue = "true") boolean enabled,
-    @Key(doc = "Address for S3 clients. Any address other than loopback uses TLS.") HostPort listen,
+    @Key(doc = "Address for S3 clients.") HostPort listen,
     GatewayConfig.Tls tls,
     @Key(doc = "URL that clients use, if it differs from the listen address.")
         Optional<String> publicUrl,
@@ -25,6 +25,17 @@ public record S3Config(
       throw new IllegalArgumentException(
           "the domain must be a lower-case host name, not " + domain.get());
     }
+  }
+
+  /// Returns the same settings with `tls.loopback` off.
+  public S3Config withoutLoopbackTls() {
+    return new S3Config(
+        enabled,
+        listen,
+        new Tls(tls.certificate(), tls.key(), false),
+        publicUrl,
+        domain,
+        statusListen);
   }
 
   /// Reads and validates the file.

@@ -12,7 +12,6 @@ import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.Console;
 import io.skerry.console.SharedConsole;
-import io.skerry.console.http.Sessions;
 import io.skerry.daemon.config.ConsoleConfig;
 import io.skerry.daemon.config.GatewayConfig;
 import io.skerry.json.Json;
@@ -20,7 +19,6 @@ import io.skerry.provision.join.GatewayIdentity;
 import io.skerry.transport.net.HostPort;
 import io.skerry.web.GatewayListener;
 import io.skerry.web.ListenAddress;
-import io.skerry.web.ServerCertificate;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
@@ -37,9 +35,9 @@ import picocli.CommandLine.Option;
     name = "console",
     header = "Serve the web console, for yourself or for all users.",
     description = {
-      "The console acts with your identity, as other commands do. It prints a link that"
-          + " signs in one"
-          + " browser and expires after 10 minutes; press Enter for another.",
+      "The console acts with your identity, as other commands do. It prints a code, or without a"
+          + " terminal a link, that signs in one browser and expires after 10 minutes; press Enter"
+          + " for another.",
       "With --shared, it serves all users at one URL, each with their own identity. Run it as a"
           + " gateway (see skerry token create) or as an administrator, which creates a gateway"
           + " identity in DIR. A standalone server already includes a shared console."
@@ -52,8 +50,7 @@ import picocli.CommandLine.Option;
       "  skerry --as admin console --shared --listen 0.0.0.0:9440"
     })
 public final class ConsoleCommand extends Subcommand {
-  private static final String DEFAULT_HOST = "127.0.0.1";
-  private static final int DEFAULT_PORT = 9480;
+  private static final String DEFAULT_ADDRESS = "127.0.0.1:9480";
   private static final String DEFAULT_SHARED_ADDRESS = "127.0.0.1:9440";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -63,20 +60,25 @@ public final class ConsoleCommand extends Subcommand {
       names = "--listen",
       paramLabel = "HOST:PORT",
       description =
-          "Address to listen on; any but loopback requires TLS (default: 127.0.0.1:9480, or a free"
-              + " port if that is in use; with --shared, 127.0.0.1:9440).")
+          "Address to listen on (default: 127.0.0.1:9480, or a free port if that is in use; with"
+              + " --shared, 127.0.0.1:9440).")
   private Optional<String> listen = Optional.empty();
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       description =
-          "PEM certificate chain for the host names that browsers use (default with"
-              + " --shared: a self-signed one in DIR).")
+          "PEM certificate chain for the host names that browsers use (default: a self-signed"
+              + " one).")
   private Optional<String> certificateFile = Optional.empty();
 
   @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM key of that certificate.")
   private Optional<String> keyFile = Optional.empty();
+
+  @Option(
+      names = "--no-loopback-tls",
+      description = "Serve plain HTTP on loopback. Only for a machine without other users.")
+  private boolean plainLoopback;
 
   @Option(
       names = "--link-file",
@@ -116,14 +118,20 @@ public final class ConsoleCommand extends Subcommand {
       serveAllUsers();
       return ExitCode.DONE;
     }
-    ListenAddress address = address();
+    GatewayListener listener =
+        GatewayListener.of(
+            config(DEFAULT_ADDRESS),
+            context().stateDirectory().resolve("console"),
+            Optional.empty(),
+            List.of());
     Optional<Path> file = linkFile.map(context()::localFile);
     Connections connections = new Connections(context());
     ClientConfig config = connections.configForConsole();
     try (CancelOnSignal signal = new CancelOnSignal();
         Skerry skerry = connections.connect(config);
         IdentityRenewer _ = IdentityRenewer.start(config, terminal()::note);
-        Console console = start(skerry, config, address)) {
+        Console console = start(skerry, config, listener.address())) {
+      listener.browserAdvice().filter(_ -> !json).ifPresent(terminal()::note);
       if (file.isPresent()) {
         keepLinkIn(file.get(), console, signal);
       } else {
@@ -134,17 +142,7 @@ public final class ConsoleCommand extends Subcommand {
   }
 
   private void serveAllUsers() throws IOException {
-    ConsoleConfig config;
-    try {
-      var tls =
-          new GatewayConfig.Tls(
-              certificateFile.map(context()::localFile), keyFile.map(context()::localFile));
-      config =
-          new ConsoleConfig(
-              true, HostPort.parse(listen.orElse(DEFAULT_SHARED_ADDRESS)), tls, publicUrl);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usage(String.valueOf(e.getMessage()));
-    }
+    ConsoleConfig config = config(DEFAULT_SHARED_ADDRESS);
     ClientConfig caller = new Connections(context()).configFor(List.of());
     Path dir =
         directory
@@ -159,31 +157,23 @@ public final class ConsoleCommand extends Subcommand {
       while (!signal.await(announced ? POLL_INTERVAL : Duration.ZERO)) {
         if (!announced && console.awaitReady(POLL_INTERVAL)) {
           announced = true;
-          listener.selfSigned().ifPresent(it -> terminal().note("Browsers must trust " + it));
+          listener.browserAdvice().ifPresent(terminal()::note);
           print(console.url());
         }
       }
     }
   }
 
-  private ListenAddress address() throws IOException {
-    if (certificateFile.isPresent() != keyFile.isPresent()) {
-      throw CommandException.usage("--tls-cert and --tls-key must be used together");
-    }
-    Optional<ServerCertificate> certificate = Optional.empty();
-    if (certificateFile.isPresent()) {
-      certificate =
-          Optional.of(
-              ServerCertificate.read(
-                  context().localFile(certificateFile.get()),
-                  context().localFile(keyFile.orElseThrow())));
-    }
+  private ConsoleConfig config(String defaultAddress) {
     try {
-      HostPort address =
-          listen.map(HostPort::parse).orElse(new HostPort(DEFAULT_HOST, DEFAULT_PORT));
-      return new ListenAddress(address.socketAddress(), certificate);
+      var tls =
+          new GatewayConfig.Tls(
+              certificateFile.map(context()::localFile),
+              keyFile.map(context()::localFile),
+              !plainLoopback);
+      return new ConsoleConfig(true, HostPort.parse(listen.orElse(defaultAddress)), tls, publicUrl);
     } catch (IllegalArgumentException e) {
-      throw CommandException.usage("--listen: " + e.getMessage());
+      throw CommandException.usage(String.valueOf(e.getMessage()));
     }
   }
 
@@ -203,20 +193,13 @@ public final class ConsoleCommand extends Subcommand {
   }
 
   private void printLinks(Console console, CancelOnSignal signal) {
-    if (!json) {
-      terminal()
-          .note(
-              "Open this link to sign in. It works once, within "
-                  + Sessions.LOGIN_LIFETIME.toMinutes()
-                  + " minutes.");
-    }
-    print(console.newLoginUrl());
+    SignInOutput.print(terminal(), console.newLoginUrl().toString(), json);
     if (!json && terminal().isInteractive()) {
-      terminal().note("Press Enter for a new link, or Ctrl-C to stop the console.");
+      terminal().note("Press Enter for a new code, or Ctrl-C to stop the console.");
     }
     while (!signal.await(POLL_INTERVAL)) {
       if (terminal().isInteractive() && EnterKey.wasPressed()) {
-        print(console.newLoginUrl());
+        SignInOutput.print(terminal(), console.newLoginUrl().toString(), json);
       }
     }
   }

@@ -8,7 +8,6 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.http.Sessions;
-import io.skerry.json.Json;
 import io.skerry.transport.security.PeerIdentity;
 import java.io.IOException;
 import java.util.List;
@@ -20,10 +19,10 @@ import picocli.CommandLine.Option;
     name = "link",
     header = "Print a link that signs you in to the shared console.",
     description =
-        "The link works once, within 10 minutes. Revoking this device also signs that browser out.",
+        "The link works once, within 10 minutes; a terminal shows it as a URL and a code. Revoking"
+            + " this device also signs that browser out.",
     footer = {"  skerry console link", "  skerry --as admin console link"})
 final class ConsoleLink extends Subcommand {
-  private record Result(String url) {}
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
@@ -43,7 +42,7 @@ final class ConsoleLink extends Subcommand {
       String token =
           cluster.createJoinToken(self.role(), self.name(), "", "", Sessions.LOGIN_LIFETIME);
       String url = cluster.credentials().signInLink(token).orElseThrow();
-      printLine(json ? Json.text(new Result(url)) : url);
+      SignInOutput.print(terminal(), url, json);
     }
     return ExitCode.DONE;
   }

@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
     header = "Serve files over the S3 protocol, and manage keys and buckets.",
     subcommands = {
       S3KeyCommand.class,
+      S3Certificate.class,
       S3Export.class,
       S3Unexport.class,
       S3List.class,

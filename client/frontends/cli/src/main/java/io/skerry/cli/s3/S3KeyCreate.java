@@ -9,6 +9,7 @@ import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewS3Key;
 import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -35,6 +36,7 @@ public final class S3KeyCreate extends Subcommand {
       String accessKeyId,
       String secretAccessKey,
       Optional<String> endpoint,
+      Optional<Path> certificate,
       CredentialStatus status) {}
 
   @Parameters(
@@ -71,10 +73,14 @@ public final class S3KeyCreate extends Subcommand {
     return options.run(
         context(),
         AccountChange.Kind.CREATE_S3_KEY.of(user),
-        (cluster, note, scope) -> print(cluster.credentials().createS3Key(user, note, ttl, scope)));
+        (cluster, note, scope) -> {
+          // First, because a failure after the creation would lose the secret.
+          Optional<Path> certificate = S3Certificate.save(context(), cluster);
+          print(cluster.credentials().createS3Key(user, note, ttl, scope), certificate);
+        });
   }
 
-  private void print(NewS3Key key) throws IOException {
+  private void print(NewS3Key key, Optional<Path> certificate) throws IOException {
     if (key.endpoint().isEmpty()) {
       terminal()
           .error(
@@ -83,7 +89,13 @@ public final class S3KeyCreate extends Subcommand {
     }
     if (json) {
       terminal()
-          .json(new Result(key.accessKeyId(), key.secretAccessKey(), key.endpoint(), key.status()));
+          .json(
+              new Result(
+                  key.accessKeyId(),
+                  key.secretAccessKey(),
+                  key.endpoint(),
+                  certificate,
+                  key.status()));
       return;
     }
     terminal()
@@ -91,5 +103,6 @@ public final class S3KeyCreate extends Subcommand {
             "add this profile to ~/.aws/config, then run: "
                 + ShellCommand.of("aws --profile %s s3 ls", profile));
     key.awsProfile(profile).lines().forEach(this::printLine);
+    certificate.ifPresent(it -> printLine("ca_bundle = " + it));
   }
 }

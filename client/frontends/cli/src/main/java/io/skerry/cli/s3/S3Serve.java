@@ -48,7 +48,7 @@ final class S3Serve extends Subcommand {
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Address to listen on; any but loopback uses TLS (default: 127.0.0.1:9430).")
+      description = "Address to listen on (default: 127.0.0.1:9430).")
   private String listen = "127.0.0.1:9430";
 
   @Option(
@@ -61,6 +61,11 @@ final class S3Serve extends Subcommand {
 
   @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM key of that certificate.")
   private Optional<String> keyFile = Optional.empty();
+
+  @Option(
+      names = "--no-loopback-tls",
+      description = "Serve plain HTTP on loopback. Only for a machine without other users.")
+  private boolean plainLoopback;
 
   @Option(
       names = "--public-url",
@@ -120,7 +125,9 @@ final class S3Serve extends Subcommand {
           true,
           HostPort.parse(listen),
           new GatewayConfig.Tls(
-              certificateFile.map(context()::localFile), keyFile.map(context()::localFile)),
+              certificateFile.map(context()::localFile),
+              keyFile.map(context()::localFile),
+              !plainLoopback),
           publicUrl,
           domain,
           statusListen.map(HostPort::parse));

@@ -37,6 +37,9 @@ public interface Credentials {
   /// @throws SkerryException PERMISSION_DENIED if the caller's credential is limited
   void prepareBuckets() throws SkerryException;
 
+  /// Returns the address of the S3 gateway; empty if none has ever run.
+  Optional<S3GatewayAddress> s3Gateway() throws SkerryException;
+
   /// Returns the URL of the shared console, without a final slash; empty if none has ever run.
   Optional<String> consoleUrl() throws SkerryException;
 

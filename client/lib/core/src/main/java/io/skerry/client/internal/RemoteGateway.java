@@ -66,7 +66,16 @@ final class RemoteGateway implements Gateway {
 
   @Override
   public void register(String endpoint) throws SkerryException {
-    var request = RegisterGatewayRequest.newBuilder().setEndpoint(endpoint).build();
+    register(endpoint, "");
+  }
+
+  @Override
+  public void register(String endpoint, String certificate) throws SkerryException {
+    var request =
+        RegisterGatewayRequest.newBuilder()
+            .setEndpoint(endpoint)
+            .setCertificate(certificate)
+            .build();
     calls.queryCluster(GatewayServiceGrpc.getRegisterGatewayMethod(), request);
     // Fails if an existing namespace is unsuitable.
     Optional<Entry> unused = findBucket(NAMESPACE);

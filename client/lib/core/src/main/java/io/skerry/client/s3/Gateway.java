@@ -24,8 +24,12 @@ public interface Gateway {
 
   /// Records the URL at which users reach this gateway, which `skerry s3 key create` prints.
   ///
-  /// @throws SkerryException NOT_PERMITTED if the root of an existing namespace is not sticky
+  /// @throws SkerryException NOT_PERMITTED if the root of an existing namespace is not sticky, or
+  ///   this identity belongs to a shared console
   void register(String endpoint) throws SkerryException;
+
+  /// Like [#register(String)], with the self-signed certificate that clients must trust, in PEM.
+  void register(String endpoint, String certificate) throws SkerryException;
 
   /// Has the root leader verify a signature.
   ///

@@ -98,11 +98,15 @@ public record LocalGateway(LocalLayout layout) {
     return Files.exists(dir().resolve(GatewayIdentity.DIRECTORY));
   }
 
-  /// Returns the gateway's identity, which the cluster's administrator issues if necessary.
-  public ClientConfig identity() throws IOException {
-    synchronized (LocalGateway.class) { // the gateway and the console share it
-      return GatewayIdentity.obtain(
-          new LocalClusterFile(layout.dir()).profile().clientConfig(Optional.of("admin")), dir());
-    }
+  /// Returns the directory of the console's identity and certificate.
+  public Path consoleDir() {
+    return dir().resolve("console");
+  }
+
+  /// Returns the identity in [#dir] or [#consoleDir], which the cluster's administrator issues if
+  /// necessary.
+  public ClientConfig identity(Path service) throws IOException {
+    return GatewayIdentity.obtain(
+        new LocalClusterFile(layout.dir()).profile().clientConfig(Optional.of("admin")), service);
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.admin.S3GatewayAddress;
 import io.skerry.client.spi.Scopes;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
@@ -34,6 +35,7 @@ public final class AccountRoutes {
       String accessKeyId,
       String secret,
       Optional<String> endpoint,
+      Optional<String> certificate,
       String profile,
       List<String> mirrorWarnings) {}
 
@@ -78,12 +80,14 @@ public final class AccountRoutes {
   }
 
   private Key createKey(Terms terms) throws IOException {
+    Optional<String> certificate = credentials().s3Gateway().flatMap(S3GatewayAddress::certificate);
     NewS3Key key =
         credentials().createS3Key("", terms.note(), Duration.ofDays(terms.days()), scope(terms));
     return new Key(
         key.accessKeyId(),
         key.secretAccessKey(),
         key.endpoint(),
+        certificate,
         key.awsProfile("skerry"),
         warnings(Kind.CREATE_S3_KEY, key.status()));
   }

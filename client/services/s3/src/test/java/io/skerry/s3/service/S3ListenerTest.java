@@ -10,6 +10,7 @@ import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.S3Config;
 import io.skerry.web.ListenAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,10 +22,18 @@ class S3ListenerTest {
   @TempDir Path dir;
 
   @Test
-  void onlyLoopbackGoesWithoutTls() throws IOException {
-    assertEquals("http", listener("listen: 127.0.0.1:9430").options().address().scheme());
+  void onlyLoopbackCanGoWithoutTls() throws IOException {
+    S3Listener local = listener("listen: 127.0.0.1:9430");
+    assertEquals("https", local.options().address().scheme());
+    assertEquals(Files.readString(local.selfSigned().orElseThrow()), local.options().certificate());
+    assertEquals(
+        "",
+        listener("listen: 127.0.0.1:9430\npublicUrl: https://proxy.test").options().certificate());
+    assertEquals(
+        "http",
+        listener("listen: 127.0.0.1:9430\ntls.loopback: false").options().address().scheme());
 
-    S3Listener open = listener("listen: 0.0.0.0:9430\ndomain: s3.test");
+    S3Listener open = listener("listen: 0.0.0.0:9430\ntls.loopback: false\ndomain: s3.test");
     ListenAddress address = open.options().address();
     assertEquals("https", address.scheme());
     assertEquals(Optional.of(dir.resolve("tls/certificate.pem")), open.selfSigned());

@@ -80,7 +80,10 @@ final class WorkloadBind extends Subcommand {
         AccountChange.Kind.BIND_WORKLOAD.of(user),
         (cluster, note, scope) ->
             WorkloadSettings.print(
-                terminal(), cluster.credentials().bindWorkload(user, note, scope, trust), json));
+                terminal(),
+                cluster,
+                cluster.credentials().bindWorkload(user, note, scope, trust),
+                json));
   }
 
   private String read(Optional<String> file) throws IOException {

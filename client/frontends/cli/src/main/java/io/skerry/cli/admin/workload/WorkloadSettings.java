@@ -1,12 +1,15 @@
 package io.skerry.cli.admin.workload;
 
 import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialStatus;
+import io.skerry.client.admin.S3GatewayAddress;
 import io.skerry.client.admin.WorkloadStatus;
 import io.skerry.client.config.TokenAccess;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.TemporaryKey;
 import io.skerry.proto.types.WorkloadClaims;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -18,7 +21,9 @@ final class WorkloadSettings {
 
   private WorkloadSettings() {}
 
-  static void print(Terminal terminal, CredentialStatus binding, boolean json) {
+  static void print(Terminal terminal, ClusterAdmin cluster, CredentialStatus binding, boolean json)
+      throws IOException {
+
     if (json) {
       terminal.json(binding);
       return;
@@ -27,6 +32,10 @@ final class WorkloadSettings {
     terminal.line(
         "# Binding %s: %s acts as %s".formatted(binding.id(), claims.subject(), binding.user()));
     terminal.line("# Issuer: " + claims.issuer());
+    if (cluster.credentials().s3Gateway().flatMap(S3GatewayAddress::certificate).isPresent()) {
+      terminal.line(
+          "# For S3, also set AWS_CA_BUNDLE to a copy of the file from: skerry s3 certificate");
+    }
     if (claims.subject().matches(SERVICE_ACCOUNT)) {
       pod(binding, claims).lines().forEach(terminal::line);
     } else {

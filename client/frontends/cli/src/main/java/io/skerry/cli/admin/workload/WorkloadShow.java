@@ -37,6 +37,6 @@ final class WorkloadShow extends AdminCommand {
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of("no binding has this ID; see: skerry workload list"));
-    WorkloadSettings.print(terminal(), binding, json);
+    WorkloadSettings.print(terminal(), cluster, binding, json);
   }
 }

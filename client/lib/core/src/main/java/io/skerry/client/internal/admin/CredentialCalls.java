@@ -6,6 +6,7 @@ import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NewS3Key;
+import io.skerry.client.admin.S3GatewayAddress;
 import io.skerry.client.admin.WorkloadStatus;
 import io.skerry.client.admin.WorkloadTrust;
 import io.skerry.client.error.SkerryException;
@@ -90,10 +91,22 @@ final class CredentialCalls implements Credentials {
 
   @Override
   public Optional<String> consoleUrl() throws SkerryException {
-    FindConsoleReply reply =
-        calls.queryCluster(
-            CredentialServiceGrpc.getFindConsoleMethod(), FindConsoleRequest.getDefaultInstance());
-    return Optional.of(reply.getUrl()).filter(it -> !it.isEmpty());
+    return Optional.of(findGateways().getUrl()).filter(it -> !it.isEmpty());
+  }
+
+  @Override
+  public Optional<S3GatewayAddress> s3Gateway() throws SkerryException {
+    FindConsoleReply reply = findGateways();
+    Optional<String> certificate =
+        Optional.of(reply.getS3Certificate()).filter(it -> !it.isEmpty());
+    return Optional.of(reply.getS3Endpoint())
+        .filter(it -> !it.isEmpty())
+        .map(it -> new S3GatewayAddress(it, certificate));
+  }
+
+  private FindConsoleReply findGateways() throws SkerryException {
+    return calls.queryCluster(
+        CredentialServiceGrpc.getFindConsoleMethod(), FindConsoleRequest.getDefaultInstance());
   }
 
   private CreateCredentialReply create(

@@ -4,6 +4,7 @@ import { html } from '../lib/html.js';
 import { visitProvider } from '../lib/provider.js';
 import { href } from '../lib/router.js';
 import { Button, CommandLine, Notice } from '../ui/components.js';
+import { Field } from '../ui/dialogs.js';
 
 const RETRY_MILLIS = 5000;
 
@@ -15,6 +16,19 @@ const Frame = ({ title, children }) => html`
     <h1>${title}</h1>
     ${children}
   </main>`;
+
+/** Takes the secret of a one-time link, which a terminal shows apart from the URL. */
+function CodeForm() {
+  function submit(event) {
+    event.preventDefault();
+    location.replace(href('login', { token: event.target.elements.code.value.trim().replace(/.*=/, '') }));
+  }
+  return html`
+    <form class="stack" onSubmit=${submit}>
+      <${Field} label="Sign-in code" name="code" required autocomplete="off" />
+      <${Button} type="submit" id="use-code">Continue<//>
+    </form>`;
+}
 
 /** The button for the identity provider, if there is one, and the way in with a link. */
 function SharedSignIn() {
@@ -31,9 +45,10 @@ function SharedSignIn() {
       <//>`}
     <p class="muted">
       ${authorization ? 'Without one, open' : 'Open'} the link in your invitation, or ask for a new one.
-      If one of your devices is already connected, this command prints a link:
+      If one of your devices is already connected, this command prints a code:
     </p>
-    <${CommandLine} text="skerry console link" />`;
+    <${CommandLine} text="skerry console link" />
+    <${CodeForm} />`;
 }
 
 /** The page without a session. It keeps the URL, so that the requested page appears after signing in. */
@@ -47,8 +62,9 @@ export function SignInPage({ identity }) {
       ${identity.reason && html`<${Notice}>${identity.reason}.${identity.retry && ' Retrying automatically.'}<//>`}
       ${site.use().shared ? html`<${SharedSignIn} />` : html`
         <p class="muted">
-          Open the login link that <code>skerry console</code> printed. For a new link, press Enter in its terminal.
-        </p>`}
+          Paste the code that <code>skerry console</code> printed. For a new one, press Enter in its terminal.
+        </p>
+        <${CodeForm} />`}
     <//>`;
 }
 
