@@ -44,6 +44,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.store.StoreDescriptor;
 import io.skerry.transport.security.TrustBundle;
@@ -82,6 +83,8 @@ public final class RootGroupSnapshot {
   private final Map<String, Long> revokedUsers = new TreeMap<>();
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
+  private final Set<Integer> changingUids = new HashSet<>();
+  private final Set<String> joinedUsers = new HashSet<>();
   private final Map<Integer, LinkedAccount> linkedUsers = new HashMap<>();
   private final Map<Integer, LinkedAccount> linkedGroups = new HashMap<>();
   private final Map<AccountKey, Integer> linkedIds = new HashMap<>();
@@ -192,6 +195,10 @@ public final class RootGroupSnapshot {
     all(state, ProviderAccount.all()).stream()
         .filter(row -> !row.user().isEmpty())
         .forEach(row -> providerAccounts.put(row.user(), row));
+    credentials.values().stream()
+        .filter(it -> it.role().isUser())
+        .filter(it -> it.kind() == CredentialKind.DEVICE || it.kind() == CredentialKind.SESSION)
+        .forEach(it -> joinedUsers.add(it.name()));
     all(state, ImportedProviderAccount.all())
         .forEach(row -> importedProviderAccounts.put(row.user(), row));
     return devices.stream().filter(row -> row.role() == Role.GATEWAY).toList();
@@ -207,6 +214,8 @@ public final class RootGroupSnapshot {
       deletedUsers.merge(user.name(), user.revokedAtMillis(), Math::max);
       deletedUids.add(user.id());
     }
+    deletedUsers.remove(""); // uids that their users have exchanged for others
+    all(state, Counter.of(Counter.Kind.FORMER_UID)).forEach(it -> changingUids.add(it.scope()));
     all(state, DeletedAccount.groups()).forEach(group -> deletedGids.add(group.id()));
     revokedUsers.putAll(deletedUsers);
     accounts.stream()
@@ -373,7 +382,27 @@ public final class RootGroupSnapshot {
         ? providerAccount(user)
             .flatMap(it -> ProviderAccounts.suspension(it, provider, role, nowMillis))
             .or(() -> importedProviderAccount(user).flatMap(ImportedProviderAccount::suspension))
+            .or(() -> uidChange(user))
         : Optional.empty();
+  }
+
+  private Optional<String> uidChange(String name) {
+    return changingUids.isEmpty()
+        ? Optional.empty()
+        : user(name)
+            .filter(it -> changingUids.contains(it.uid()))
+            .map(it ->
+                "the uid of "
+                    + name
+                    + " is being changed; if that was interrupted, an administrator repeats: "
+                    + ShellCommand.of(
+                        "skerry user set-uid %s %s", name, Integer.toUnsignedString(it.uid())));
+  }
+
+  /// Returns whether a user was revoked and has not connected a device or browser since.
+  public boolean isLockedOut(User user) {
+    return user.revokedAtMillis() > deletedUsers.getOrDefault(user.name(), 0L)
+        && !joinedUsers.contains(user.name());
   }
 
   /// Includes revoked identities.

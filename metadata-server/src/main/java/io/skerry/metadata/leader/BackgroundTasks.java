@@ -258,6 +258,11 @@ public final class BackgroundTasks {
     groups.addInitializer(replica -> startGroup(replica, leases.of(replica), retention));
     groups.addDataGroupInitializer(this::startNamespacePurge);
     groups.addDataGroupInitializer(this::startRelocation);
+    groups.addDataGroupInitializer(replica ->
+        runner.every(
+            afterChanges(SECOND),
+            "mentioned IDs of group " + replica.group(),
+            new MentionScanner(replica)::run));
   }
 
   private void startRelocation(GroupReplica replica) {

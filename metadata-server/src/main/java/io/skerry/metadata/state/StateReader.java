@@ -125,6 +125,11 @@ public interface StateReader {
     return get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
   }
 
+  /// Returns whether this metadata group may store the formats of a `FormatLevel`.
+  default boolean hasFormat(int level) {
+    return get(ClusterIdentity.singletonKey()).filter(it -> it.formatLevel() >= level).isPresent();
+  }
+
   /// Returns the cluster's identity. The metadata group must have been initialized.
   default ClusterIdentity clusterIdentity() {
     return get(ClusterIdentity.singletonKey()).orElseThrow();

@@ -44,6 +44,7 @@ class FsckScanTest {
           Table.CLUSTER,
           Table.FEED,
           Table.FEED_TIMELINE,
+          Table.MENTIONED_ID,
           Table.REENCRYPTION,
           Table.PENDING_REENCRYPTION,
           Table.MAP_VERSION,

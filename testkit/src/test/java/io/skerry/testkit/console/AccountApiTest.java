@@ -46,7 +46,7 @@ class AccountApiTest {
     TestConsole erin = signIn("account-erin", "user");
     TestConsole frank = signIn("account-frank", "user");
     CliRun laptop = new CliRun(home);
-    laptop.succeed("join", invite(erin, "account-erin", "user").ok().get("token").asString());
+    laptop.succeed("join", addDevice(erin, "account-erin", "user").ok().get("token").asString());
     laptop.succeed("token", "create", "access", "--note", "from laptop");
     erin.post("/api/credentials/token", terms("from browser", 1)).ok();
     erin.post("/api/credentials/token", terms("eternal", 0)).expect(400);
@@ -57,8 +57,9 @@ class AccountApiTest {
     frank.get("/api/credentials", "user", "account-erin").expect(403);
     frank.get("/api/credentials/revocation", query).expect(404);
     frank.post("/api/credentials/revoke", target).expect(404);
-    invite(frank, "account-erin", "user").expect(403);
-    invite(frank, "account-frank", "admin").expect(403);
+    addDevice(frank, "account-erin", "user").expect(403);
+    addDevice(frank, "account-frank", "admin").expect(403);
+    invite(admin, "account-frank", "user").expect(409);
     JsonNode preview = erin.get("/api/credentials/revocation", query).ok();
     assertEquals("from laptop", preview.at("/revoked/1/note").asString());
 
@@ -71,7 +72,8 @@ class AccountApiTest {
   @Test
   void onlyPrivilegedRolesSeeRolesAndActivity() throws IOException {
     TestConsole grace = signIn("account-grace", "user");
-    TestConsole operator = signIn("account-grace", "operator");
+    TestConsole operator =
+        shared.signIn(addDevice(admin, "account-grace", "operator").ok().get("link").asString());
     invite(admin, "account-idle", "admin").ok();
     grace.get("/api/namespaces/owned").ok();
 
@@ -125,6 +127,11 @@ class AccountApiTest {
       throws IOException {
     return caller.post(
         "/api/users/invite", Map.of("name", name, "groups", List.of(), "role", role));
+  }
+
+  private static TestConsole.Reply addDevice(TestConsole caller, String name, String role)
+      throws IOException {
+    return caller.post("/api/users/add-device", Map.of("name", name, "role", role));
   }
 
   private static Map<String, Object> terms(String note, int days) {

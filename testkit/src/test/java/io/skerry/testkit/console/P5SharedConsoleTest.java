@@ -80,9 +80,7 @@ class P5SharedConsoleTest {
     for (var invited :
         List.of(List.of("console-owner", "user"), List.of("console-other", "admin"))) {
       other
-          .post(
-              "/api/users/invite",
-              Map.of("groups", List.of(), "name", invited.get(0), "role", invited.get(1)))
+          .post("/api/users/add-device", Map.of("name", invited.get(0), "role", invited.get(1)))
           .expect(403);
     }
     for (String token : List.of("", "A".repeat(43), owner.session() + "A", "../x")) {
@@ -159,9 +157,7 @@ class P5SharedConsoleTest {
     }
     kiosk.get("/api/files/list", "path", "/demo").ok();
     kiosk
-        .post(
-            "/api/users/invite",
-            Map.of("groups", List.of(), "name", "console-kiosk", "role", "user"))
+        .post("/api/users/add-device", Map.of("name", "console-kiosk", "role", "user"))
         .expect(403);
   }
 

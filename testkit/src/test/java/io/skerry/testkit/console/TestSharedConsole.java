@@ -44,7 +44,7 @@ public final class TestSharedConsole implements AutoCloseable {
   /// Invites a user, who is created if necessary, and returns the one-time link.
   public String invite(String user) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      return admin.cluster().invite(user, List.of(), Duration.ofHours(1)).link().orElseThrow();
+      return Invitations.of(admin.cluster(), user).link().orElseThrow();
     }
   }
 

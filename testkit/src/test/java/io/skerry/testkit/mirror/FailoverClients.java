@@ -24,6 +24,7 @@ import io.skerry.sync.Direction;
 import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.syncdaemon.folder.ContinuousSync;
+import io.skerry.testkit.console.Invitations;
 import io.skerry.testkit.console.TestConsole;
 import io.skerry.testkit.console.TestSharedConsole;
 import io.skerry.testkit.mount.MountProcess;
@@ -187,7 +188,7 @@ final class FailoverClients implements AutoCloseable {
             GatewayIdentity.obtain(cluster.config("admin", "a"), cluster.identity("console")))) {
       ConsoleGateway console = gateway.files().extension(ConsoleGateway.class);
       console.register("https://files.example");
-      session = console.signIn(admin.invite("alice", List.of(), TTL).token(), "");
+      session = console.signIn(Invitations.of(admin, "alice").token(), "");
       try (Skerry alice = console.connect(session).client()) {
         alice.files().createDirectory(root + "/public", 0755);
         alice.files().createDirectory(root + "/public/photos", 0755);
@@ -213,7 +214,7 @@ final class FailoverClients implements AutoCloseable {
   /// Root is squashed, so this process acts through impersonation.
   private Check multiUserMount() throws IOException {
     CliRun gateway = new CliRun(home.resolve("gateway"));
-    gateway.succeed("join", admin.invite("gateway", List.of(), TTL).token());
+    gateway.succeed("join", Invitations.of(admin, "gateway").token());
     admin.setImpersonation("gateway", List.of(new IdRange(NOBODY, NOBODY)));
     Path mount =
         own(MountProcess.start(gateway, home.resolve("shared"), "-o", "allow_other", root)).dir();
@@ -226,7 +227,7 @@ final class FailoverClients implements AutoCloseable {
   }
 
   private Check revokedDevice() throws IOException {
-    revoked.succeed("join", admin.invite("dave", List.of(), TTL).token());
+    revoked.succeed("join", Invitations.of(admin, "dave").token());
     MountProcess mount = own(MountProcess.start(revoked, home.resolve("hard"), "-o", "hard", root));
     String device = admin.credentials().list(CredentialKind.DEVICE, "dave").getFirst().id();
     admin.credentials().revoke(CredentialKind.DEVICE, device);

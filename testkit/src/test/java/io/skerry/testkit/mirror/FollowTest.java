@@ -29,6 +29,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
+import io.skerry.testkit.console.Invitations;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.mount.MountProcess;
 import io.skerry.testkit.support.CliRun;
@@ -174,8 +175,7 @@ class FollowTest {
 
   private CliRun join(String user) throws SkerryException {
     CliRun cli = new CliRun(home.resolve(user));
-    cli.succeed(
-        "join", sites.a().admin().cluster().invite(user, List.of(), TwoSites.TIMEOUT).token());
+    cli.succeed("join", Invitations.of(sites.a().admin().cluster(), user).token());
     return cli;
   }
 

@@ -157,6 +157,30 @@ class MirroredPolicyClusterTest {
   }
 
   @Test
+  void aNewUidAndATransferReachTheReplica() throws IOException {
+    Path link = sites.mirror("estate");
+    for (String user : List.of("testator", "heir")) {
+      admin(paris).createUser(user, 0, List.of());
+      admin(paris).grantRole("estate", "user:" + user, WRITER);
+    }
+    write(as(paris, "testator"), "/estate/will", "all");
+    as(paris, "testator").setMode("/estate/will", 0600);
+    runOnce(link);
+
+    admin(paris).setUid("testator", 5_001);
+    admin(lyon).setUid("testator", 5_002);
+    runOnce(link);
+    assertEquals("all", read(as(lyon, "testator"), "/estate/will"));
+
+    assertTrue(admin(lyon).transferFiles("testator", "heir").skippedReplicas().contains("estate"));
+    assertDenied(lyon, "heir", "/estate/will");
+    admin(paris).transferFiles("testator", "heir");
+    runOnce(link);
+    assertEquals("all", read(as(lyon, "heir"), "/estate/will"));
+    assertDenied(lyon, "testator", "/estate/will");
+  }
+
+  @Test
   void shareStaysWithItsDirectoryWhileRoundsArePaused() throws IOException {
     Path link = sites.mirror("team");
     for (String directory : List.of("/team/open", "/team/secret")) {

@@ -181,16 +181,16 @@ class SiteCommandsTest {
     for (String command :
         List.of(
             "user create new",
-            "user invite joiner",
+            "user invite --add-device joiner",
             "token create access joiner",
             "s3 key create joiner")) {
       a.expect(0, command, "run at b instead, with the same options: skerry " + command);
     }
-    a.expect(0, "token create user joiner", "skerry user invite joiner");
+    a.expect(0, "token create user joiner", "skerry user invite --add-device joiner");
     a.expectNoWarning("token create access joiner --path /unlinked");
     a.expectNoWarning("token create admin erin");
     a.expectNoWarning("user revoke erin");
-    b.expectNoWarning("user invite joiner");
+    b.expectNoWarning("user invite joiner --add-device");
     b.run(0, "mirror switchover --all --to-peer DIR");
     a.run(0, "mirror switchover --all --to-peer DIR");
     for (Administrator site : List.of(a, b)) {

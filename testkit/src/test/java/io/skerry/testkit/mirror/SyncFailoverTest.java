@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.sync.replica.OfflineReplica;
+import io.skerry.testkit.console.Invitations;
 import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
@@ -83,8 +84,7 @@ class SyncFailoverTest {
 
   private Device join(String name, String user, String path) throws IOException {
     CliRun cli = new CliRun(Files.createDirectories(temp.resolve(name)));
-    cli.succeed(
-        "join", sites.a().admin().cluster().invite(user, List.of(), TwoSites.TIMEOUT).token());
+    cli.succeed("join", Invitations.of(sites.a().admin().cluster(), user).token());
     return new Device(cli, path);
   }
 

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Prerequisites;
 import io.skerry.testkit.cluster.Requires;
@@ -67,6 +69,8 @@ class MultiUserMountTest {
     admin = Optional.of(cluster.connect("admin"));
     alice = Optional.of(cluster.connect("alice"));
     aliceUid = alice.get().cluster().whoAmI().uid();
+    // This machine has no account named alice, so her number must be a chosen one.
+    admin.get().cluster().setUid("alice", aliceUid);
     remote = "/demo/others-" + test.getTestMethod().orElseThrow().getName();
     alice.get().files().createDirectory(remote, 0777);
     alice.get().files().setMode(remote, 0777);
@@ -151,6 +155,36 @@ class MultiUserMountTest {
     assertFails("Permission denied", run(dir, 0, "", "cat private"));
     assertEquals(NOBODY_UID + "", run(dir, 0, "", "echo x > roots; stat -c %u roots"));
     assertFails("Operation not permitted", run(dir, 0, "", "chown 0 common"));
+  }
+
+  /// Every Linux system has the user and the group `daemon`.
+  @Test
+  void matchesAccountsByNameAndNotByAnAutomaticNumber() throws Exception {
+    ClusterAdmin accounts = admin.orElseThrow().cluster();
+    UserAccount daemon = accounts.createUser("daemon", 0, List.of());
+    int local = Integer.parseInt(run(directory, 0, "", "id -u daemon"));
+    Path dir = mount("admin");
+
+    assertEquals("daemon", run(dir, local, "", "umask 077; echo own > own; stat -c %U own"));
+    assertEquals(daemon.uid(), alice.orElseThrow().files().stat(remote + "/own").uid());
+    assertFails("Permission denied", run(dir, daemon.uid(), "", "cat own"));
+    String give = "touch given acl; chown daemon:daemon given; setfacl -m u:daemon:r acl";
+    assertEquals("daemon:daemon", run(dir, 0, "", give + "; stat -c %U:%G given"));
+    FileStatus given = alice.orElseThrow().files().stat(remote + "/given");
+    assertEquals(List.of(daemon.uid(), daemon.gid()), List.of(given.uid(), given.gid()));
+    assertEquals("user:daemon:r--", run(dir, 0, "", "getfacl acl | grep daemon"));
+    assertTrue(
+        alice
+            .orElseThrow()
+            .files()
+            .attributes()
+            .acl(remote + "/acl")
+            .toString()
+            .contains("daemon"));
+
+    accounts.revokeUser("daemon");
+    await().until(() -> run(dir, local, "", "cat own").startsWith("-"));
+    accounts.deleteUser("daemon");
   }
 
   /// Kernel dentry caching, as used by single-user mounts, would bypass this check (ADR 0030).

@@ -45,13 +45,23 @@ final class InvitationTest {
   }
 
   @Test
-  void anExistingUserKeepsGroupsAndGetsAnotherDevice() throws IOException {
-    admin.succeed("user", "invite", "ivo", "--groups", "authors");
-    CliRun.Result again =
-        admin.run(List.of("user", "invite", "ivo", "--groups", "ivo,printers,authors", "--json"));
-    assertTrue(again.err().contains("already exists"), again::toString);
+  void aNameInUseIsRefusedAndAnotherDeviceIsExplicit() throws IOException {
+    admin.succeed("user", "invite", "ivo", "--groups", "authors", "--uid", "47011");
+    for (String name : List.of("ivo", "Ivo", "authors")) {
+      CliRun.Result refused = admin.run(List.of("user", "invite", name, "--groups", "printers"));
+      assertEquals(1, refused.exitCode(), refused::toString);
+      assertEquals("", refused.out());
+    }
+    assertTrue(admin.run(List.of("user", "invite", "ivo")).err().contains("ivo --add-device"));
+    assertFalse(admin.succeed("group", "list").contains("printers"));
+    assertTrue(admin.succeed("user", "show", "ivo").contains("47011"));
+    assertEquals(1, admin.run(List.of("user", "invite", "ivy", "--add-device")).exitCode());
+    assertEquals(1, admin.run(List.of("user", "invite", "ivy", "--groups", "No Such")).exitCode());
+    admin.succeed("user", "invite", "ivy");
+
+    CliRun.Result again = admin.run(List.of("user", "invite", "ivo", "--add-device", "--json"));
     JsonNode invitation = new ObjectMapper().readTree(again.out());
-    assertEquals("[\"authors\",\"printers\"]", invitation.get("groups").toString());
+    assertEquals("[\"authors\"]", invitation.get("groups").toString());
     Instant expiry = Instant.parse(invitation.get("expires").asString());
     assertTrue(expiry.isAfter(Instant.now().plus(Duration.ofDays(6))), expiry::toString);
 

@@ -79,6 +79,7 @@ class P5ScopedCallsTest {
           "ClusterService/DescribeUpgrade",
           "ClusterService/Health",
           "ClusterService/ListGroups",
+          "ClusterService/ListHostAccounts",
           "ClusterService/ListJobs",
           "ClusterService/ListNamespaces",
           "ClusterService/ListServers",

@@ -241,7 +241,8 @@ class SignOnTest {
     ConsoleGateway.Visitor gus = newPerson("gus", "staff", "engineering", "it", "unmapped");
     CliRun privileged = device(gus, Role.ADMIN);
     CliRun laptop = device(gus, Role.USER);
-    privileged.succeed("user", "invite", "gus", "--groups", "manual");
+    privileged.succeed("group", "create", "manual");
+    privileged.succeed("user", "groups", "gus", "manual");
     assertEquals(List.of("manual", "eng"), user("gus").groups());
     assertFails(privileged, "your own account", "sso", "remove", "--yes");
     assertFails(privileged, "local administrator", "user", "delete", "admin", "--yes");
@@ -323,7 +324,7 @@ class SignOnTest {
     var _ = newPerson("jo", "staff");
     assertTrue(cli.run(List.of("user", "revoke", "jo")).err().contains("skerry sso link jo"));
     assertFails(ErrorCode.NOT_PERMITTED, "was revoked", () -> session("jo"));
-    assertFails(cli, "skerry sso link jo", "user", "invite", "jo");
+    assertFails(cli, "skerry sso link jo", "user", "invite", "jo", "--add-device");
     cli.succeed("sso", "link", "jo");
     assertEquals("jo", signIn("jo").client().cluster().whoAmI().name());
 

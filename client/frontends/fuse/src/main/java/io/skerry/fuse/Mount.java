@@ -14,6 +14,7 @@ import io.skerry.fuse.linux.MountPoint;
 import io.skerry.fuse.ops.CallerFileSystems;
 import io.skerry.fuse.ops.HandoverHandler;
 import io.skerry.fuse.ops.KernelCacheInvalidator;
+import io.skerry.fuse.ops.OwnerTranslator;
 import io.skerry.fuse.ops.RequestDispatcher;
 import io.skerry.fuse.ops.WriteBackDispatcher;
 import io.skerry.fuse.protocol.FuseServer;
@@ -108,8 +109,9 @@ public final class Mount implements AutoCloseable {
     warnIfUnableToFollow(skerry, root.path().split("/", -1)[1], log);
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
-            ? CallerFileSystems.multiUser(skerry, found.site().files(), MountPoint.userId())
-            : CallerFileSystems.singleUser(found.site().files());
+            ? CallerFileSystems.multiUser(
+                skerry, found.site().files(), root.path(), MountPoint.userId())
+            : CallerFileSystems.singleUser(found.site().files(), root.path(), MountPoint.userId());
     RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
     Duration waitLimit = options.hard() ? ChronoUnit.FOREVER.getDuration() : timeout;
@@ -188,7 +190,9 @@ public final class Mount implements AutoCloseable {
         options.flags().contains(MountFlag.WRITEBACK)
             ? new WriteBackDispatcher(dispatcher, handlers.writeBack())
             : dispatcher;
-    var handler = new HandoverHandler(skerry.files(), handlers.site(), dispatcher, next);
+    var handler =
+        new HandoverHandler(
+            skerry.files(), handlers.site(), dispatcher, new OwnerTranslator(dispatcher, next));
     FuseDevice device = mountPoint.mount(options.source(), options.flags());
     try {
       FuseServer server = new FuseServer(device, options.staleness(), handler, log);

@@ -5,7 +5,6 @@ import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
-import io.skerry.proto.types.ShellCommand;
 import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Entry;
@@ -46,7 +45,6 @@ final class AttributeMapper {
   private final boolean exact;
 
   private final Set<String> reportedAccounts = ConcurrentHashMap.newKeySet();
-  private final Set<String> checkedIds = ConcurrentHashMap.newKeySet();
   private final Map<String, Account> users = new ConcurrentHashMap<>();
   private final Map<String, Account> groups = new ConcurrentHashMap<>();
 
@@ -196,40 +194,9 @@ final class AttributeMapper {
       mode = attributes.mode();
     }
     List<AclEntry> acl = translate(source, attributes.acl(), losses);
-    EntryAttributes result =
-        attributes
-            .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
-            .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
-    if (exact && !from.equals(to) && !warnings.equals(IGNORE)) {
-      warnOfFreeIds(source, result, warnings);
-    }
-    return result;
-  }
-
-  /// Warns once about each ID of a copy that the target may give to a future account.
-  private void warnOfFreeIds(Entry source, EntryAttributes copy, Losses warnings)
-      throws IOException {
-    List<AclEntry> subjects = new ArrayList<>(copy.acl());
-    subjects.addAll(copy.defaultAcl());
-    copy.owner().ifPresent(id -> subjects.add(new AclEntry(Tag.USER, id, 0)));
-    copy.group().ifPresent(id -> subjects.add(new AclEntry(Tag.GROUP, id, 0)));
-    for (AclEntry subject : subjects) {
-      boolean user = subject.tag() == Tag.USER;
-      if (subject.tag().isNamed()
-          && checkedIds.add(subject.tag() + subject.name())
-          && (user ? to.users() : to.groups()).isFree(Integer.parseUnsignedInt(subject.name()))) {
-        warnings.report(
-            ("%s: no %s has the ID %s, so a future one can get it and access these files;"
-                    + " reserve it with: %s")
-                .formatted(
-                    source.path(),
-                    user ? "user" : "group",
-                    subject.name(),
-                    ShellCommand.of(
-                        "skerry %s create NAME --%s %s",
-                        user ? "user" : "group", user ? "uid" : "gid", subject.name())));
-      }
-    }
+    return attributes
+        .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
+        .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
   }
 
   /// Drops the ACL entries that the target has no account for, without widening anyone's access,

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
@@ -53,6 +54,7 @@ public record AccountExport(
     // A group without members can own files, and is a secret only if the namespace is restricted.
     boolean open = namespace.roles().defaultRole() != NamespaceRole.NONE;
     return collect(
+        state,
         index,
         partner,
         it ->
@@ -68,7 +70,7 @@ public record AccountExport(
   }
 
   private static AccountExport collect(
-      AccountIndex index, String partner, Predicate<LinkedAccount> needed) {
+      StateReader state, AccountIndex index, String partner, Predicate<LinkedAccount> needed) {
     List<CarriedAccount> accounts = new ArrayList<>();
     List<User> users = new ArrayList<>();
     List<AccountKey> unrecorded = new ArrayList<>();
@@ -93,7 +95,12 @@ public record AccountExport(
       int gid = user.map(User::gid).orElse(0);
       accounts.add(
           new CarriedAccount(
-              account.id(), account.keys(), account.origin(), gid, account.history()));
+              account.id(),
+              account.keys(),
+              account.origin(),
+              gid,
+              account.history(),
+              ChosenIds.of(state, account.isGroup(), account.id())));
     }
     return new AccountExport(accounts, users, unrecorded);
   }

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.account.AccountHistory;
 import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -66,6 +67,9 @@ final class AccountImporter {
         .forEach(keys::add);
     account = index.current(account).withKeys(keys).withPartner(partner.cluster());
     store(update(sent, account));
+    if (!account.hasHome(index.cluster())) {
+      ChosenIds.set(state, account.isGroup(), account.id(), sent.chosenId());
+    }
   }
 
   private void store(LinkedAccount account) {
@@ -77,9 +81,17 @@ final class AccountImporter {
 
   /// A key of this cluster that it does not know was issued before a restore from a backup.
   private LinkedAccount reserve(CarriedAccount sent) {
+    AccountKey key = sent.keys().getFirst();
     int id =
-        AccountIdMap.place(sent.keys().getFirst().id(), it -> index.isTaken(sent.isGroup(), it));
+        key.home().equals(index.cluster())
+            ? AccountIdMap.place(key.id(), it -> index.isTaken(key.isGroup(), it))
+            : place(key.isGroup(), key.id());
     return LinkedAccount.reserved(id, sent.keys());
+  }
+
+  private int place(boolean isGroup, int id) {
+    return AccountIdMap.place(
+        id, it -> index.isTaken(isGroup, it) || command.mentioned().contains(isGroup, it));
   }
 
   /// Returns whether this cluster gave the account's ID to another after it was restored from an
@@ -228,7 +240,7 @@ final class AccountImporter {
         : index
             .find(command.groups().getOrDefault(user.gid(), List.of()))
             .map(LinkedAccount::id)
-            .orElseGet(() -> AccountIdMap.place(user.gid(), it -> index.isTaken(true, it)));
+            .orElseGet(() -> place(true, user.gid()));
   }
 
   /// A user and a group have the same name only if that is the user's primary group.

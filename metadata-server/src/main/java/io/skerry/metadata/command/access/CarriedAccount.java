@@ -12,8 +12,14 @@ import java.util.List;
 /// @param origin an empty site stands for the sender
 /// @param gid a user's primary group
 /// @param history [AccountHistory#RESERVED] for an account without access to the namespace
+/// @param chosenId see `ChosenIds`
 public record CarriedAccount(
-    int id, List<AccountKey> keys, LinkedAccount.Origin origin, int gid, AccountHistory history) {
+    int id,
+    List<AccountKey> keys,
+    LinkedAccount.Origin origin,
+    int gid,
+    AccountHistory history,
+    int chosenId) {
   /// Deletions come first because they free names, and groups before the users that refer to them.
   /// Existing accounts get their IDs before reserved ones do, and a former primary's before the
   /// sender's own.
@@ -25,6 +31,12 @@ public record CarriedAccount(
 
   public CarriedAccount {
     keys = List.copyOf(keys);
+  }
+
+  /// Creates an account whose ID no administrator chose.
+  public CarriedAccount(
+      int id, List<AccountKey> keys, LinkedAccount.Origin origin, int gid, AccountHistory history) {
+    this(id, keys, origin, gid, history, 0);
   }
 
   public boolean isGroup() {

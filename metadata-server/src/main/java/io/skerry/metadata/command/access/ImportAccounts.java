@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.access;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -13,12 +14,23 @@ import java.util.function.Predicate;
 /// cannot be applied as sent is described in the outcome's step errors, and fails nothing.
 ///
 /// @param groups the keys of the partner's groups by its gids, for the users in the batch
+/// @param mentioned the IDs in all namespaces but the partner's replicas, whose IDs are its own
 public record ImportAccounts(
     long nowMillis,
     Partner partner,
     List<CarriedAccount> accounts,
-    Map<Integer, List<AccountKey>> groups)
+    Map<Integer, List<AccountKey>> groups,
+    MentionedIds mentioned)
     implements Command {
+  /// Creates a command for a cluster without files of its own.
+  public ImportAccounts(
+      long nowMillis,
+      Partner partner,
+      List<CarriedAccount> accounts,
+      Map<Integer, List<AccountKey>> groups) {
+    this(nowMillis, partner, accounts, groups, MentionedIds.NONE);
+  }
+
   /// The cluster that sent the accounts.
   ///
   /// @param site its name

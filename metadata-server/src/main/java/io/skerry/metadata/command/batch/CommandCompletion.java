@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.delegation.WriteDelegationRules;
 import io.skerry.metadata.command.identity.RevokeCredential;
+import io.skerry.metadata.rules.account.Mentions;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
@@ -19,8 +20,8 @@ final class CommandCompletion {
   private CommandCompletion() {}
 
   /// Updates back references, creates the version that a write calls for, captures history, queues
-  /// data under old keys for re-encryption, records revocations, then deletes unreferenced chunks
-  /// and ACLs.
+  /// data under old keys for re-encryption, records IDs and revocations, then deletes unreferenced
+  /// chunks and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
@@ -32,6 +33,7 @@ final class CommandCompletion {
     HistoryCapture.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
     ReencryptionQueue.track(overlay);
+    Mentions.track(overlay);
     RevocationRecorder.apply(overlay, caller, !(command instanceof RevokeCredential));
     overlay.runDeferred();
     if (command instanceof DelegatedCommand delegated) {

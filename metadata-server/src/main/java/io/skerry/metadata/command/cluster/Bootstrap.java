@@ -8,12 +8,14 @@ import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +32,6 @@ public record Bootstrap(
     String admin,
     String adminKeyHash)
     implements Command {
-  /// IDs up to this one are reserved for system accounts, as on Unix.
-  private static final long LAST_SYSTEM_ID = 999;
-
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ClusterIdentity identity = new ClusterIdentity(cluster, incarnation, formatLevel, dataGroups);
@@ -51,8 +50,12 @@ public record Bootstrap(
     state.put(new User(admin, 0, 0, List.of()));
     state.put(new UserGroup(admin, 0));
     state.put(initialDevice());
-    state.put(new Counter(Counter.Kind.UID, 0, LAST_SYSTEM_ID));
-    state.put(new Counter(Counter.Kind.GID, 0, LAST_SYSTEM_ID));
+    int lastId =
+        formatLevel < FormatLevel.RELEASE_0_2
+            ? ChosenIds.LAST_SYSTEM_ID
+            : ChosenIds.FIRST_AUTOMATIC_ID - 1;
+    state.put(new Counter(Counter.Kind.UID, 0, lastId));
+    state.put(new Counter(Counter.Kind.GID, 0, lastId));
     MapVersions.bump(state);
     return Outcome.done();
   }

@@ -10,12 +10,14 @@ import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.FormatLevel;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,9 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported)
       throw notPermitted(
           "Not all servers are up and support format level %d; upgrade, start or remove %s"
               .formatted(newest, String.join(", ", outdated)));
+    }
+    if (cluster.formatLevel() < FormatLevel.RELEASE_0_2) {
+      ChosenIds.upgrade(state);
     }
     state.put(cluster.withFormatLevel(newest));
     MapVersions.bump(state);

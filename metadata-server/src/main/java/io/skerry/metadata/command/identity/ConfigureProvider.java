@@ -11,6 +11,7 @@ import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;
@@ -27,7 +28,8 @@ import java.util.Optional;
 
 /// Sets the identity provider, creates the mapped user groups that are missing, and applies the
 /// mapping to all accounts.
-public record ConfigureProvider(Caller caller, IdentityProvider provider) implements ClientCommand {
+public record ConfigureProvider(Caller caller, IdentityProvider provider, MentionedIds mentioned)
+    implements ClientCommand {
   private static final int MAX_MAPPINGS = 1_000;
 
   @Override
@@ -49,7 +51,7 @@ public record ConfigureProvider(Caller caller, IdentityProvider provider) implem
     for (ProviderSettings.Group mapped : provider.settings().mapping().groups()) {
       Optional<UserGroup> group = state.get(UserGroup.key(mapped.group()));
       if (group.isEmpty()) {
-        var _ = new CreateUserGroup(caller, mapped.group(), 0).execute(state);
+        var _ = new CreateUserGroup(caller, mapped.group(), 0, mentioned).execute(state);
       } else if (group.get().gid() == 0) {
         throw notPermitted("Group " + mapped.group() + " has gid 0 and cannot be mapped");
       }

@@ -11,6 +11,7 @@ import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -35,7 +36,8 @@ public record ConfirmSignIn(
     ProviderAccount.Person person,
     String preferredName,
     ProviderAccount.Lease lease,
-    Browser browser)
+    Browser browser,
+    MentionedIds mentioned)
     implements Command {
   /// @param hash SHA-256 of the session's secret, in hex
   /// @param note describes the browser
@@ -113,7 +115,7 @@ public record ConfirmSignIn(
                   lease.claimValues().isEmpty() ? "is missing or empty" : "lacks that value"));
     }
     String name = unusedName(state);
-    var _ = new CreateUser(Caller.SERVICE, name, 0, List.of()).execute(state);
+    var _ = new CreateUser(Caller.SERVICE, name, 0, List.of(), mentioned).execute(state);
     return new ProviderAccount(
         person, name, ProviderAccount.Standing.ADMITTED, List.of(), ProviderAccount.Lease.NONE);
   }

@@ -10,20 +10,28 @@ import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 
 /// Creates a user and a primary group of the same name. Outcome: uid, gid.
 ///
 /// @param uid 0 to assign the next free uid
 /// @param groups names of supplementary groups
-public record CreateUser(Caller caller, String name, int uid, List<String> groups)
+public record CreateUser(
+    Caller caller, String name, int uid, List<String> groups, MentionedIds mentioned)
     implements ClientCommand {
+  /// Creates a command for a cluster without files.
+  public CreateUser(Caller caller, String name, int uid, List<String> groups) {
+    this(caller, name, uid, groups, MentionedIds.NONE);
+  }
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
@@ -34,15 +42,20 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(User.key(name)).isPresent()) {
-      throw alreadyExists("User " + name + " already exists");
+      throw alreadyExists(
+          "User "
+              + name
+              + " already exists; choose another name for another person, or invite a device of the"
+              + " same person with: "
+              + ShellCommand.of("skerry user invite %s --add-device", name));
     }
     if (state.get(UserGroup.key(name)).isPresent()) {
       throw alreadyExists(
           "Group " + name + " already exists; a new user needs that name for its primary group");
     }
     List<Integer> supplementary = SetUserGroups.resolveGids(state, groups);
-    int newUid = PosixIds.allocateUid(state, uid);
-    int gid = PosixIds.allocatePrimaryGid(state, newUid);
+    int newUid = PosixIds.allocate(state, false, uid, mentioned);
+    int gid = PosixIds.allocatePrimaryGid(state, newUid, mentioned);
     // Certificates name their user, so those of a deleted user of this name must stay revoked.
     long revokedAt =
         state.scanAll(DeletedAccount.users()).stream()

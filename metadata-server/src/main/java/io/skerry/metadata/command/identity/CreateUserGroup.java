@@ -8,6 +8,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -18,7 +19,13 @@ import io.skerry.metadata.state.RejectedException;
 /// Creates a user group. Outcome: gid.
 ///
 /// @param gid 0 to assign the next free gid
-public record CreateUserGroup(Caller caller, String name, int gid) implements ClientCommand {
+public record CreateUserGroup(Caller caller, String name, int gid, MentionedIds mentioned)
+    implements ClientCommand {
+  /// Creates a command for a cluster without files.
+  public CreateUserGroup(Caller caller, String name, int gid) {
+    this(caller, name, gid, MentionedIds.NONE);
+  }
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
@@ -31,7 +38,7 @@ public record CreateUserGroup(Caller caller, String name, int gid) implements Cl
     if (state.get(UserGroup.key(name)).isPresent()) {
       throw alreadyExists("Group " + name + " already exists");
     }
-    int newGid = PosixIds.allocateGid(state, gid);
+    int newGid = PosixIds.allocate(state, true, gid, mentioned);
     state.put(new UserGroup(name, newGid));
     return Outcome.done((long) newGid);
   }

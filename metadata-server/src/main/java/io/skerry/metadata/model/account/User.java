@@ -50,6 +50,10 @@ public record User(
     return new User(name, uid, gid, gids, revokedAtMillis, impersonatedUids, linkDeleted);
   }
 
+  public User withUid(int changed) {
+    return new User(name, changed, gid, groups, revokedAtMillis, impersonatedUids, linkDeleted);
+  }
+
   public User withLinkDeleted() {
     return new User(name, uid, gid, groups, revokedAtMillis, impersonatedUids, true);
   }

@@ -63,8 +63,8 @@ public record DiffSnapshots(
     if (cursor.isPresent() && !cursor.get().range().hasSameSnapshots(start.range())) {
       throw new RejectedException(ErrorCode.STALE, "a snapshot was replaced during the comparison");
     }
-    TreeState before = new TreeState(state, caller, namespace, Optional.of(older));
-    TreeState after = new TreeState(state, caller, namespace, newer);
+    TreeState before = new TreeState(state, caller, older, Optional.of(older));
+    TreeState after = new TreeState(state, caller, older, newer);
     InodeComparison comparison =
         reversed
             ? new InodeComparison(after, before, older.lastInode())

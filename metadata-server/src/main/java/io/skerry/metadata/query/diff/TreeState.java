@@ -1,5 +1,6 @@
 package io.skerry.metadata.query.diff;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.ExtendedAttribute;
@@ -33,6 +34,7 @@ final class TreeState {
   private final StateReader rows;
   private final int namespace;
   private final int view;
+  private final boolean comparesCtime;
   private final Map<Long, Optional<Inode>> inodes = new TreeMap<>();
   private final Map<Long, Access> directories = new TreeMap<>();
 
@@ -47,7 +49,11 @@ final class TreeState {
   }
 
   /// @param snapshot empty for the live tree
-  TreeState(StateReader live, Caller caller, int namespace, Optional<Snapshot> snapshot) {
+  /// @param older the older side of the diff
+  TreeState(StateReader live, Caller caller, Snapshot older, Optional<Snapshot> snapshot) {
+    int namespace = older.namespace();
+    // A transfer of files changes their history too, so that only the ctime reveals it.
+    this.comparesCtime = older.generation() <= live.counter(Counter.Kind.REASSIGNED, namespace);
     this.permissions = new HistoryPermissions(live, caller);
     this.rows = snapshot.isPresent() ? new GenerationReader(live, snapshot.get()) : live;
     this.namespace = namespace;
@@ -136,6 +142,7 @@ final class TreeState {
         SystemAttribute.settings(inode),
         inode.times().atimeNanos(),
         inode.times().mtimeNanos(),
+        comparesCtime ? inode.times().ctimeNanos() : 0,
         Acls.entries(rows, namespace, extras.acl()),
         Acls.entries(rows, namespace, extras.defaultAcl()),
         extras.attributeBytes() == 0

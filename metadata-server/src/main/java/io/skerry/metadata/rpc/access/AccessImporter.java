@@ -15,8 +15,10 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.MentionLookup;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.mirror.SignedStatement;
 import io.skerry.proto.rpc.AccessDocument;
@@ -35,7 +37,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Verifies and applies access documents. Not thread-safe, because a document must be applied
 /// before a newer one is admitted.
@@ -105,6 +109,8 @@ final class AccessImporter {
         Sha256.hex(
             AccessDocument.newBuilder()
                 .addAllAccounts(document.getAccountsList())
+                // A higher format level stores more of the same accounts.
+                .setEpoch(rows.formatLevel())
                 .build()
                 .toByteArray());
     boolean changed = !before.digest().equals(digest) || !merge.isEmpty();
@@ -188,6 +194,7 @@ final class AccessImporter {
             !merge.isEmpty() && onlyReceivesFrom(context.partner()));
     Map<Integer, List<AccountKey>> groups = new TreeMap<>();
     accounts.stream().filter(CarriedAccount::isGroup).forEach(it -> groups.put(it.id(), it.keys()));
+    MentionedIds mentioned = mentioned(context, accounts);
     List<String> notices = new ArrayList<>();
     for (List<CarriedAccount> batch :
         accounts.stream()
@@ -197,7 +204,8 @@ final class AccessImporter {
       List<String> more =
           submit(
                   context,
-                  new ImportAccounts(shared.mutations().nowMillis(), partner, batch, groups))
+                  new ImportAccounts(
+                      shared.mutations().nowMillis(), partner, batch, groups, mentioned))
               .stepErrors();
       // A repetition after a failure would not report them again.
       recordNotices(context, more, noticeMillis);
@@ -214,11 +222,31 @@ final class AccessImporter {
     return notices;
   }
 
+  /// Reads the data groups only if an account needs an ID, so that revocations do not wait for
+  /// them.
+  private MentionedIds mentioned(LinkContext context, List<CarriedAccount> accounts) {
+    RootGroupSnapshot rows = shared.resolver().snapshot();
+    if (accounts.stream()
+        .map(it -> it.keys().getFirst())
+        .allMatch(key -> key.home().equals(rows.clusterId()) || rows.linkedId(key).isPresent())) {
+      return MentionedIds.UNKNOWN;
+    }
+    return new MentionLookup(shared)
+        .except(
+            linksTo(context.partner())
+                .filter(it -> it.role() == MirrorConfig.Role.REPLICA)
+                .map(Mirror::namespace)
+                .collect(Collectors.toSet()));
+  }
+
   private boolean onlyReceivesFrom(String partner) {
+    return linksTo(partner).allMatch(it -> it.role() == MirrorConfig.Role.REPLICA);
+  }
+
+  private Stream<Mirror> linksTo(String partner) {
     return shared.resolver().groups().data().stream()
         .flatMap(group -> shared.calls().read(group, view -> view.scanAll(Mirror.all())).stream())
-        .filter(it -> it.config().peer().clusterId().equals(partner))
-        .allMatch(it -> it.role() == MirrorConfig.Role.REPLICA);
+        .filter(it -> it.config().peer().clusterId().equals(partner));
   }
 
   private boolean isMerged(LinkContext context, String name) {

@@ -47,6 +47,7 @@ final class AccessMessages {
         .setName(account.origin().name())
         .setSite(account.origin().site())
         .setGid(account.gid())
+        .setChosenId(account.chosenId())
         .setHistory(AccountRows.message(account.history()))
         .build();
   }
@@ -60,7 +61,8 @@ final class AccessMessages {
               AccountMessages.keys(info.getKeysList()),
               new LinkedAccount.Origin(info.getName(), info.getSite()),
               info.getGid(),
-              AccountRows.history(info.getHistory()));
+              AccountRows.history(info.getHistory()),
+              info.getChosenId());
       if (!info.getName().isEmpty()) {
         AccountName.requireAccount(info.getName());
       }

@@ -25,6 +25,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.MentionLookup;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.ActivityCalls;
@@ -82,6 +83,8 @@ public final class ClusterHandlers implements BindableService {
   private final ClusterStatus status;
   private final NodeCalls nodes;
   private final JobCalls jobs;
+  private final MentionLookup mentions;
+  private final OwnerCalls owners;
   private final DeletionCalls deletions;
   private final NamespaceAdministration namespaces;
 
@@ -103,6 +106,8 @@ public final class ClusterHandlers implements BindableService {
     this.mirrors = new MirrorIdentityCalls(shared);
     this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
     this.deletions = new DeletionCalls(shared);
+    this.mentions = new MentionLookup(shared);
+    this.owners = new OwnerCalls(shared);
     this.jobs = new JobCalls(resolver, mutations);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
   }
@@ -130,6 +135,10 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getDeleteUserMethod(), deletions::deleteUser)
         .unary(ClusterServiceGrpc.getDeleteGroupMethod(), deletions::deleteGroup)
         .unary(ClusterServiceGrpc.getCreateUserMethod(), this::createUser)
+        .unary(ClusterServiceGrpc.getSetUidMethod(), owners::setUid)
+        .unary(ClusterServiceGrpc.getTransferGrantsMethod(), owners::transferGrants)
+        .unary(ClusterServiceGrpc.getReassignFilesMethod(), owners::reassignFiles)
+        .unary(ClusterServiceGrpc.getListHostAccountsMethod(), owners::hostAccounts)
         .unary(ClusterServiceGrpc.getRevokeUserMethod(), this::revokeUser)
         .unary(ClusterServiceGrpc.getSetImpersonationMethod(), this::setImpersonation)
         .unary(ClusterServiceGrpc.getSetUserGroupsMethod(), this::setUserGroups)
@@ -254,7 +263,12 @@ public final class ClusterHandlers implements BindableService {
         request.getGroupsList(),
         request.getId(),
         caller ->
-            new CreateUser(caller, request.getName(), request.getUid(), request.getGroupsList()));
+            new CreateUser(
+                caller,
+                request.getName(),
+                request.getUid(),
+                request.getGroupsList(),
+                mentions.all()));
   }
 
   private UserReply revokeUser(RevokeUserRequest request) {
@@ -318,7 +332,7 @@ public final class ClusterHandlers implements BindableService {
           Caller caller = resolver.requireAdmin();
           RequestMapper.name(request.getName());
           CreateUserGroup command =
-              new CreateUserGroup(caller, request.getName(), request.getGid());
+              new CreateUserGroup(caller, request.getName(), request.getGid(), mentions.all());
           mutations.submit(root, caller, request.getId(), command);
           UserGroup created = readRow(root, UserGroup.key(request.getName()));
           return GroupReply.newBuilder().setGroup(ClusterReplies.group(created)).build();

@@ -7,6 +7,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.AccountIdMap;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.auth.Impersonation;
 import java.util.Collections;
@@ -51,6 +52,9 @@ final class ImpersonationPolicy {
       throw notPermitted(authenticated, "deleted uid " + Integer.toUnsignedLong(claim.uid()));
     }
     Optional<User> impersonated = rows.userByUid(claim.uid());
+    if (impersonated.isPresent()) {
+      requireAdmitted(authenticated, impersonated.get(), rows);
+    }
     TreeSet<Integer> groups = new TreeSet<>();
     impersonated.ifPresent(row -> groups.addAll(row.groups()));
     impersonated.ifPresent(row -> groups.add(row.gid()));
@@ -62,6 +66,17 @@ final class ImpersonationPolicy {
         new Caller(authenticated.principal(), claim.uid(), gid, List.copyOf(groups), false, scope);
     // An ID without an account is at home where the impersonating user is.
     return rows.withHomes(caller, impersonated.orElse(user).uid());
+  }
+
+  /// A mount gives no access to a person whose own credentials would be refused.
+  private static void requireAdmitted(Caller authenticated, User user, RootGroupSnapshot rows) {
+    if (rows.isLockedOut(user)) {
+      throw notPermitted(authenticated, user.name() + ", who was revoked and has not joined again");
+    }
+    Optional<String> reason = rows.suspension(Role.USER, user.name(), System.currentTimeMillis());
+    if (reason.isPresent()) {
+      throw notPermitted(authenticated, user.name() + " (" + reason.get() + ')');
+    }
   }
 
   /// An imported user's ranges and claims have the IDs of its home cluster.

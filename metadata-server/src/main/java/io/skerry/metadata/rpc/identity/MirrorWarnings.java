@@ -44,7 +44,9 @@ final class MirrorWarnings {
   List<String> of(CheckAccountChangeRequest change, String name) {
     return switch (change.getKind()) {
       case CREATE_USER -> creation(change, name, "user create");
-      case INVITE_USER -> invitation(change, name);
+      case INVITE_USER ->
+          creation(
+              change, name, user(name).isPresent() ? "user invite --add-device" : "user invite");
       case CREATE_TOKEN -> creation(change, name, "token create access");
       case CREATE_S3_KEY -> creation(change, name, "s3 key create");
       case BIND_WORKLOAD -> creation(change, name, "workload bind");
@@ -76,11 +78,6 @@ final class MirrorWarnings {
         .map(peer ->
             notCarried(peer) + ShellCommand.of("skerry %s revoke %s", words(command), target.id()))
         .toList();
-  }
-
-  private List<String> invitation(CheckAccountChangeRequest change, String name) {
-    List<String> warnings = creation(change, name, "user invite");
-    return warnings.isEmpty() ? membership(name, change.getGroupsList(), groups(name)) : warnings;
   }
 
   private List<String> creation(CheckAccountChangeRequest change, String name, String command) {

@@ -14,8 +14,10 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.admission.FailureRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.MentionLookup;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.BeginSignInReply;
 import io.skerry.proto.rpc.BeginSignInRequest;
@@ -46,6 +48,7 @@ final class SignInCalls {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final ProviderAccess access;
+  private final MentionLookup mentions;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
   private final FailureRateLimiter auditedFailures =
       new FailureRateLimiter(AUDITED_FAILURES_PER_SECOND);
@@ -65,6 +68,7 @@ final class SignInCalls {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.access = access;
+    this.mentions = new MentionLookup(shared);
   }
 
   BeginSignInReply begin(BeginSignInRequest request) {
@@ -125,6 +129,11 @@ final class SignInCalls {
     }
   }
 
+  private boolean isKnown(ProviderAccount.Person person) {
+    return resolver.snapshot().providerAccounts().stream()
+        .anyMatch(it -> it.person().equals(person));
+  }
+
   private Credential signIn(
       ProviderAccess.Connection connection, FinishSignInRequest request, String hash)
       throws ProviderException {
@@ -143,16 +152,18 @@ final class SignInCalls {
             now,
             identity.groups().orElse(List.of()),
             grant.refreshToken().map(it -> ProviderAccess.wrap(connection.key(), it)).orElse(""));
+    var person = new ProviderAccount.Person(settings.issuer(), identity.subject());
     try {
       mutations.submitWithoutSession(
           resolver.root(),
           Caller.SERVICE,
           new ConfirmSignIn(
               connection.row().createdAtMillis(),
-              new ProviderAccount.Person(settings.issuer(), identity.subject()),
+              person,
               identity.userName(),
               lease,
-              new ConfirmSignIn.Browser(hash, request.getNote())));
+              new ConfirmSignIn.Browser(hash, request.getNote()),
+              isKnown(person) ? MentionedIds.UNKNOWN : mentions.all()));
       Credential session =
           SessionCalls.find(resolver.linearizableSnapshot(), hash)
               .orElseThrow(() ->

@@ -22,6 +22,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.MentionLookup;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -49,12 +50,14 @@ public final class SignOnHandlers implements BindableService {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final KeyRing keys;
+  private final MentionLookup mentions;
   private final ProviderAccess access;
 
   public SignOnHandlers(HandlerDependencies shared, ProviderAccess access) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
+    this.mentions = new MentionLookup(shared);
     this.access = access;
   }
 
@@ -74,7 +77,9 @@ public final class SignOnHandlers implements BindableService {
     change(
         "ConfigureProvider " + settings.issuer() + ' ' + settings.mapping(),
         request.getId(),
-        caller -> new ConfigureProvider(caller, tested(settings, request.getClientSecret())));
+        caller ->
+            new ConfigureProvider(
+                caller, tested(settings, request.getClientSecret()), mentions.all()));
     return describe().toBuilder().clearProblem().build();
   }
 

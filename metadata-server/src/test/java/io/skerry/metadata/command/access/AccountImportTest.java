@@ -2,6 +2,7 @@ package io.skerry.metadata.command.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
@@ -14,7 +15,9 @@ import io.skerry.metadata.command.identity.DeleteUser;
 import io.skerry.metadata.command.identity.DeleteUserGroup;
 import io.skerry.metadata.command.identity.RevokeUser;
 import io.skerry.metadata.command.identity.SetImpersonation;
+import io.skerry.metadata.command.identity.SetUid;
 import io.skerry.metadata.command.identity.SetUserGroups;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IdRange;
@@ -22,6 +25,8 @@ import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.query.ListHostAccounts;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.OpenFileLeases;
@@ -62,6 +67,12 @@ final class AccountImportTest {
     Site(String name) {
       this.name = name;
       run(new Bootstrap(name, 1, FormatLevel.NEWEST, 1, List.of(), "admin", ""));
+      // Short IDs are easier to follow.
+      run(state -> {
+        state.put(new Counter(Counter.Kind.UID, 0, 999));
+        state.put(new Counter(Counter.Kind.GID, 0, 999));
+        return Outcome.done();
+      });
     }
 
     Outcome run(Command command) {
@@ -324,6 +335,37 @@ final class AccountImportTest {
             .toList();
     assertEquals(4, second.receive(first, forged).size());
     assertEquals(before, second.store.scanAll(User.all()));
+  }
+
+  @Test
+  void anImportedAccountAvoidsTheIdsOfLocalFilesAndKeepsItsChosenOne() {
+    first.ok(new CreateUser(ADMIN, "carol", 2001, List.of()));
+    var partner = new ImportAccounts.Partner("a", "a", _ -> false, true);
+    var mentioned = new MentionedIds(Set.of(2001), Set.of(), true);
+    second.ok(new ImportAccounts(tick(), partner, first.export(second), Map.of(), mentioned));
+
+    int uid = second.user("carol").uid();
+    assertNotEquals(2001, uid);
+    assertTrue(
+        new ListHostAccounts(uid)
+            .execute(second.store)
+            .contains(new ListHostAccounts.Account(false, uid, 2001, "carol", 2001)));
+  }
+
+  @Test
+  void aUserWithAnotherUidIsTheSameAccountAtThePartner() {
+    first.create("alice");
+    first.sendTo(second);
+    User before = second.user("alice");
+
+    for (int uid : List.of(5000, 1000, 6000)) {
+      first.ok(new SetUid(ADMIN, "alice", uid, false));
+      first.ok(new SetUid(ADMIN, "alice", uid, true));
+      assertSettled();
+      assertEquals(List.of("alice"), second.users());
+      assertEquals(before, second.user("alice"));
+      assertEquals(before.uid(), first.uidAt(second, uid));
+    }
   }
 
   @Test

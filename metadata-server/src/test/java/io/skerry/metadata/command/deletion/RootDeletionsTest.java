@@ -33,6 +33,7 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
@@ -110,14 +111,16 @@ class RootDeletionsTest {
 
   @Test
   void idsAreReassignedOnlyOnRequest() {
-    assertEquals(List.of(1002L, 1003L), runOk(new CreateUser(ADMIN, "erin", 1002, List.of())));
-    runOk(new CreateUserGroup(ADMIN, "ahead", 1004));
+    int next = ChosenIds.FIRST_AUTOMATIC_ID + 2;
+    assertEquals(
+        List.of((long) next, next + 1L), runOk(new CreateUser(ADMIN, "erin", next, List.of())));
+    runOk(new CreateUserGroup(ADMIN, "ahead", next + 2));
     runOk(new DeleteUser(NOW, ADMIN, "erin"));
     runOk(new DeleteUserGroup(ADMIN, "ahead", false));
 
-    assertEquals(List.of(1003L, 1005L), runOk(new CreateUser(ADMIN, "erin", 0, List.of())));
+    assertEquals(List.of(next + 1L, next + 3L), runOk(new CreateUser(ADMIN, "erin", 0, List.of())));
     assertEquals(NOW, root.get(User.key("erin")).orElseThrow().revokedAtMillis());
-    runOk(new CreateUser(ADMIN, "heir", 1002, List.of()));
+    runOk(new CreateUser(ADMIN, "heir", next, List.of()));
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
@@ -218,7 +219,12 @@ class P5CredentialImportTest {
     var lease = new ProviderAccount.Lease(now, List.of("staff", "it"), "");
     run(
         new ConfirmSignIn(
-            1, PERSON, "other", lease, new ConfirmSignIn.Browser("ab".repeat(32), "")));
+            1,
+            PERSON,
+            "other",
+            lease,
+            new ConfirmSignIn.Browser("ab".repeat(32), ""),
+            MentionedIds.NONE));
 
     Credential session = root.scanAll(Credential.of(CredentialKind.SESSION, "alice")).getFirst();
     assertEquals(Role.USER, session.role());
@@ -255,7 +261,9 @@ class P5CredentialImportTest {
     var settings =
         new ProviderSettings(
             PERSON.issuer(), "skerry", "", List.of(), mapping, ProviderSettings.MAX_LEASE);
-    run(new ConfigureProvider(ADMIN, new IdentityProvider(settings, KEY, "", 1, 1)));
+    run(
+        new ConfigureProvider(
+            ADMIN, new IdentityProvider(settings, KEY, "", 1, 1), MentionedIds.NONE));
   }
 
   private boolean isSuspended(long atMillis) {

@@ -31,6 +31,7 @@ import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
@@ -124,15 +125,16 @@ class RootCommandsTest {
 
   @Test
   void usersGetNextFreeIdsAndPrivateGroup() {
-    assertEquals(List.of(1000L, 1000L), runOk(new CreateUser(ADMIN, "alice", 0, List.of())));
-    assertEquals(List.of(1001L), runOk(new CreateUserGroup(ADMIN, "staff", 1001)));
-    List<Long> bob = runOk(new CreateUser(ADMIN, "bob", 0, List.of("staff")));
-    assertEquals(1001L, bob.get(0));
-    assertTrue(bob.get(1) != 1001L, "gid 1001 is already in use");
-    assertEquals(List.of(1001), root.get(User.key("bob")).orElseThrow().groups());
+    int first = ChosenIds.FIRST_AUTOMATIC_ID;
+    assertEquals(
+        List.of((long) first, (long) first), runOk(new CreateUser(ADMIN, "alice", 0, List.of())));
+    runOk(new CreateUserGroup(ADMIN, "staff", first + 1));
+    assertEquals(
+        List.of(first + 1L, first + 2L), runOk(new CreateUser(ADMIN, "bob", 0, List.of("staff"))));
+    assertEquals(List.of(first + 1), root.get(User.key("bob")).orElseThrow().groups());
 
     assertRejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "alice", 0, List.of()));
-    assertRejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "carol", 1000, List.of()));
+    assertRejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "carol", first, List.of()));
     assertRejected(ErrorCode.NOT_FOUND, new CreateUser(ADMIN, "carol", 0, List.of("nobody")));
     assertRejected(ErrorCode.INVALID_ARGUMENT, new CreateUser(ADMIN, "no spaces", 0, List.of()));
   }
@@ -148,7 +150,7 @@ class RootCommandsTest {
     assertEquals(List.of(70_000L), runOk(new RevokeUser(70_000, ADMIN, "alice")));
     User alice = root.get(User.key("alice")).orElseThrow();
     assertEquals(70_000, alice.revokedAtMillis());
-    assertEquals(1000, alice.uid());
+    assertEquals(ChosenIds.FIRST_AUTOMATIC_ID, alice.uid());
     assertEquals(
         List.of((byte) 3, (byte) 4),
         root.all(Token.class).stream().map(token -> token.hash()[0]).toList());

@@ -63,6 +63,11 @@ public record MountPoint(Path dir) {
     return userId() == 0 ? mountAsRoot(source, flags) : mountAsUser(source, flags);
   }
 
+  /// Returns the effective gid of this process.
+  public static int groupId() {
+    return id(GETEGID);
+  }
+
   /// Returns the effective uid of this process.
   public static int userId() {
     return id(GETEUID);

@@ -16,18 +16,34 @@ final class AclXattrs {
     return name.equals(PosixAcl.ACCESS) || name.equals(PosixAcl.DEFAULT);
   }
 
-  static byte[] encode(List<AclEntry> entries, AccountIdCache accounts) throws SkerryException {
+  static byte[] encode(List<AclEntry> entries, AccountIdCache accounts, HostIds.Maps ids)
+      throws SkerryException {
     List<AclEntry> numeric = new ArrayList<>();
     for (AclEntry entry : entries) {
-      String id =
+      numeric.add(
           switch (entry.tag()) {
-            case USER -> Integer.toUnsignedString(accounts.uid(entry.name()));
-            case GROUP -> Integer.toUnsignedString(accounts.gid(entry.name()));
-            case OWNER, OWNING_GROUP, MASK, OTHER -> "";
-          };
-      numeric.add(new AclEntry(entry.tag(), id, entry.permissions()));
+            case USER -> withId(entry, ids.users().toLocal(accounts.uid(entry.name())));
+            case GROUP -> withId(entry, ids.groups().toLocal(accounts.gid(entry.name())));
+            case OWNER, OWNING_GROUP, MASK, OTHER -> entry;
+          });
     }
     return PosixAcl.encode(numeric);
+  }
+
+  /// Replaces the local IDs in the result of [#decode] with those of the cluster.
+  static List<AclEntry> toCluster(List<AclEntry> entries, HostIds.Maps ids) {
+    return entries.stream()
+        .map(entry -> {
+          IdMap map = entry.tag() == AclEntry.Tag.USER ? ids.users() : ids.groups();
+          return entry.tag().isNamed()
+              ? withId(entry, map.toCluster(Integer.parseUnsignedInt(entry.name())))
+              : entry;
+        })
+        .toList();
+  }
+
+  private static AclEntry withId(AclEntry entry, int id) {
+    return new AclEntry(entry.tag(), Integer.toUnsignedString(id), entry.permissions());
   }
 
   /// @throws FuseException EINVAL if the value is malformed

@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// In multi-user mode callers are impersonated, with two exceptions that use the connection's own
 /// identity: the mount owner, which holds its key anyway, and local root if that identity is a
-/// superuser. Otherwise root is squashed to `nobody`, unless the identity may impersonate it.
+/// superuser. Otherwise root is squashed to `nobody`, unless the identity may impersonate it. An
+/// [IdMap] decides which user of the cluster a caller is.
 public final class CallerFileSystems {
   private static final PosixUser NOBODY = new PosixUser(65_534, 65_534, List.of());
   private static final int ROOT_UID = 0;
@@ -31,6 +32,7 @@ public final class CallerFileSystems {
 
   private final Optional<MultiUserSettings> multiUser;
   private final ProcessGroups groups = new ProcessGroups();
+  private final HostIds ids;
   private volatile Views views;
 
   /// The view of the connection's own identity, and those derived from it.
@@ -41,14 +43,20 @@ public final class CallerFileSystems {
   /// @param mountOwnerUid uid of the user that created the mount
   private record MultiUserSettings(int mountOwnerUid, boolean superuser, boolean squashRoot) {}
 
-  private CallerFileSystems(FileSystem mountFiles, Optional<MultiUserSettings> multiUser) {
+  private CallerFileSystems(
+      FileSystem mountFiles, Optional<MultiUserSettings> multiUser, HostIds ids) {
+    this.ids = ids;
     this.views = new Views(mountFiles, new ConcurrentHashMap<>());
     this.multiUser = multiUser;
   }
 
   /// Runs all requests as the connection's identity.
-  public static CallerFileSystems singleUser(FileSystem mountFiles) {
-    return new CallerFileSystems(mountFiles, Optional.empty());
+  public static CallerFileSystems singleUser(FileSystem mountFiles, String path, int mountOwnerUid)
+      throws SkerryException {
+    // Root copies trees with their numeric owners.
+    var matching = mountOwnerUid == ROOT_UID ? HostIds.Matching.NONE : HostIds.Matching.OWNER;
+    var ids = new HostIds(mountFiles, path, matching, mountOwnerUid);
+    return new CallerFileSystems(mountFiles, Optional.empty(), ids);
   }
 
   /// Runs each request as its caller.
@@ -56,8 +64,8 @@ public final class CallerFileSystems {
   /// @param mountOwnerUid uid of the user that creates the mount
   /// @throws SkerryException NOT_PERMITTED if the connection's identity may not impersonate any
   ///   user
-  public static CallerFileSystems multiUser(Skerry skerry, FileSystem mountFiles, int mountOwnerUid)
-      throws SkerryException {
+  public static CallerFileSystems multiUser(
+      Skerry skerry, FileSystem mountFiles, String path, int mountOwnerUid) throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
     boolean superuser = user.role().equals(Optional.of(Role.ADMIN));
     if (!superuser && user.impersonationRanges().isEmpty()) {
@@ -69,8 +77,16 @@ public final class CallerFileSystems {
               + ShellCommand.of("skerry user impersonate %s USERS", user.name()));
     }
     boolean squashRoot = user.impersonationRanges().stream().noneMatch(it -> it.contains(ROOT_UID));
+    // Only a volume's identity may impersonate root. Its IDs are those of containers.
+    var matching = squashRoot ? HostIds.Matching.ALL : HostIds.Matching.NONE;
     return new CallerFileSystems(
-        mountFiles, Optional.of(new MultiUserSettings(mountOwnerUid, superuser, squashRoot)));
+        mountFiles,
+        Optional.of(new MultiUserSettings(mountOwnerUid, superuser, squashRoot)),
+        new HostIds(mountFiles, path, matching, mountOwnerUid));
+  }
+
+  HostIds ids() {
+    return ids;
   }
 
   FileSystem mountFiles() {
@@ -80,6 +96,7 @@ public final class CallerFileSystems {
   /// Switches to the view of another primary.
   void setMountFiles(FileSystem files) {
     views = new Views(files, new ConcurrentHashMap<>());
+    ids.follow(files);
   }
 
   /// Returns whether all callers have the same permissions.
@@ -108,11 +125,17 @@ public final class CallerFileSystems {
       return mountFiles();
     }
     // The kernel sends an invalid ID if the caller has none in the mount's user namespace.
-    int gid = header.gid() == PosixId.INVALID ? NOBODY.gid() : header.gid();
-    return header.uid() == PosixId.INVALID
-        ? files(NOBODY)
-        : files(
-            new PosixUser(header.uid(), gid, groups.of(header.pid(), header.uid(), header.gid())));
+    if (header.uid() == PosixId.INVALID) {
+      return files(NOBODY);
+    }
+    HostIds.Maps maps = ids.known();
+    return files(
+        new PosixUser(
+            maps.users().toClaim(header.uid()),
+            header.gid() == PosixId.INVALID ? NOBODY.gid() : maps.groups().toClaim(header.gid()),
+            groups.of(header.pid(), header.uid(), header.gid()).stream()
+                .map(maps.groups()::toClaim)
+                .toList()));
   }
 
   private FileSystem files(PosixUser user) {

@@ -27,8 +27,10 @@ final class ExtendedAttributes {
 
   private final RequestContext context;
   private final AccountIdCache accounts;
+  private final HostIds.Maps ids;
 
-  ExtendedAttributes(RequestContext context, AccountIdCache accounts) {
+  ExtendedAttributes(RequestContext context, AccountIdCache accounts, HostIds.Maps ids) {
+    this.ids = ids;
     this.context = context;
     this.accounts = accounts;
   }
@@ -86,7 +88,7 @@ final class ExtendedAttributes {
     if (entries.isEmpty()) {
       throw new FuseException(Errno.ENODATA);
     }
-    return AclXattrs.encode(entries, accounts);
+    return AclXattrs.encode(entries, accounts, ids);
   }
 
   private void setAcl(Node node, String name, List<AclEntry> entries, int thread)
@@ -137,7 +139,7 @@ final class ExtendedAttributes {
       throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
     if (AclXattrs.isAclName(set.name())) {
-      setAcl(node, set.name(), AclXattrs.decode(value), thread);
+      setAcl(node, set.name(), AclXattrs.toCluster(AclXattrs.decode(value), ids), thread);
       return;
     }
     requireUserPrefix(set.name());

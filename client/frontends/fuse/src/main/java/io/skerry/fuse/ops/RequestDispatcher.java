@@ -178,7 +178,7 @@ public final class RequestDispatcher implements RequestHandler {
       throws SkerryException, FuseException {
     NameOperations names = new NameOperations(context);
     AttributeOperations attributes = new AttributeOperations(context, contents);
-    ExtendedAttributes xattrs = new ExtendedAttributes(context, accounts);
+    ExtendedAttributes xattrs = new ExtendedAttributes(context, accounts, callers.ids().known());
     switch (operation) {
       case Operation.Lookup lookup -> lookUp(context, node, lookup, thread, reply);
       case Operation.ReadLink _ -> names.readLink(node, reply);

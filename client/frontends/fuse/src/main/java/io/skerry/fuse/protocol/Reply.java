@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntUnaryOperator;
 
 /// Encodes a FUSE reply sequentially into a buffer. Each handler thread reuses one instance. Not
 /// thread-safe.
@@ -32,6 +33,8 @@ public final class Reply {
   private Optional<PageInvalidation> pageInvalidation = Optional.empty();
   private long nodeToInvalidate;
   private long generation;
+  private IntUnaryOperator uids = IntUnaryOperator.identity();
+  private IntUnaryOperator gids = IntUnaryOperator.identity();
 
   /// Time until which the kernel may cache the attributes encoded next.
   private long attributesUntilNanos;
@@ -287,6 +290,12 @@ public final class Reply {
     return attributes(attributes);
   }
 
+  /// Sets the functions that give the kernel's IDs for those in the attributes encoded from now on.
+  public void translateOwners(IntUnaryOperator toUid, IntUnaryOperator toGid) {
+    uids = toUid;
+    gids = toGid;
+  }
+
   private Reply attributes(NodeAttributes attrs) {
     Instant atime = attrs.atime();
     Instant mtime = attrs.mtime();
@@ -294,7 +303,8 @@ public final class Reply {
     int64(attrs.inode()).int64(attrs.size()).int64(Math.ceilDiv(attrs.storedBytes(), BLOCK_BYTES));
     int64(atime.getEpochSecond()).int64(mtime.getEpochSecond()).int64(ctime.getEpochSecond());
     int32(atime.getNano()).int32(mtime.getNano()).int32(ctime.getNano());
-    int32(attrs.mode()).int32(attrs.links()).int32(attrs.uid()).int32(attrs.gid());
+    int32(attrs.mode()).int32(attrs.links());
+    int32(uids.applyAsInt(attrs.uid())).int32(gids.applyAsInt(attrs.gid()));
     return int32(attrs.device()).int32(PREFERRED_BYTES).int32(0);
   }
 

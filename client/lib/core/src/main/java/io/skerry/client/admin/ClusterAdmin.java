@@ -174,7 +174,7 @@ public interface ClusterAdmin {
 
   /// Creates a user.
   ///
-  /// @param uid the user ID; 0 assigns the next free one
+  /// @param uid the user ID; 0 assigns one that no account has had and no file mentions
   /// @param groups names of supplementary groups
   /// @throws SkerryException ALREADY_EXISTS if the user exists
   UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException;
@@ -204,10 +204,11 @@ public interface ClusterAdmin {
     return users().stream().filter(it -> it.name().equals(name)).findFirst();
   }
 
-  /// Creates a join token for one device of a user. First creates the user and the groups if they
-  /// do not exist, and adds the user to the groups. Not atomic, but safe to repeat after a failure.
+  /// Creates a user, the groups that do not exist, and a join token for the user's first device.
   ///
   /// @param ttl validity period of the token, at most 30 days
+  /// @throws SkerryException ALREADY_EXISTS if the name is in use, even if its user has never
+  ///   joined; see [#inviteDevice]
   default Invitation invite(String name, List<String> groups, Duration ttl) throws SkerryException {
     return invite(name, groups, "", ttl, TokenScope.FULL);
   }
@@ -216,20 +217,54 @@ public interface ClusterAdmin {
   default Invitation invite(
       String name, List<String> groups, String note, Duration ttl, TokenScope scope)
       throws SkerryException {
-    return Invitation.create(
-        this, name, groups, ttl, () -> createDeviceToken(Role.USER, name, note, ttl, scope));
+    return invite(new NewUser(name, 0, groups), note, ttl, scope);
+  }
+
+  /// Like [#invite(String, List, String, Duration, TokenScope)], with a choice of the uid.
+  default Invitation invite(NewUser user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    return Invitation.ofNewUser(
+        this, user, ttl, () -> createDeviceToken(Role.USER, user.name(), note, ttl, scope));
   }
 
   /// Like [#invite(String, List, Duration)], for a device or browser that gets this role.
   default Invitation invite(Role role, String name, List<String> groups, Duration ttl)
       throws SkerryException {
-    return Invitation.create(
-        this, name, groups, ttl, () -> createDeviceToken(role, name, "", ttl, TokenScope.FULL));
+    return Invitation.ofNewUser(
+        this,
+        new NewUser(name, 0, groups),
+        ttl,
+        () -> createDeviceToken(role, name, "", ttl, TokenScope.FULL));
   }
+
+  /// Invites a device or browser into the account of an existing user. The parameters are those of
+  /// [#createDeviceToken].
+  ///
+  /// @throws SkerryException NOT_FOUND if the user does not exist
+  default Invitation inviteDevice(
+      Role role, String name, String note, Duration ttl, TokenScope scope) throws SkerryException {
+    return Invitation.ofDevice(
+        this, name, ttl, () -> createDeviceToken(role, name, note, ttl, scope));
+  }
+
+  /// Gives a user another uid, also in all files, ACLs, roles, trash and history. Files that have
+  /// the new uid already become the user's. The user is suspended until the call has succeeded, so
+  /// repeat it after a failure. It takes time in proportion to the files of the cluster.
+  ///
+  /// @throws SkerryException ALREADY_EXISTS if another user has the uid; NOT_PERMITTED for the
+  ///   caller and the first administrator
+  Reassigned setUid(String name, int uid) throws SkerryException;
+
+  /// Gives a user the files, ACL entries, roles, shares, bucket names, trash and history of another
+  /// person. ACL entries that exclude either of them remain. Not atomic, but safe to repeat after a
+  /// failure. It takes time in proportion to the files of the cluster.
+  ///
+  /// @param from the name of a present or deleted user, or a decimal uid
+  Reassigned transferFiles(String from, String to) throws SkerryException;
 
   /// Creates a user group.
   ///
-  /// @param gid the group ID; 0 assigns the next free one
+  /// @param gid the group ID; 0 assigns one that no account has had and no file mentions
   /// @throws SkerryException ALREADY_EXISTS if the group exists
   UserGroup createGroup(String name, int gid) throws SkerryException;
 

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.Spelling;
 import io.skerry.transport.net.HostPort;
@@ -12,9 +13,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// The result of [ClusterAdmin#invite].
+/// The result of [ClusterAdmin#invite] or [ClusterAdmin#inviteDevice].
 ///
 /// @param user the account, with all its groups
 /// @param newUser whether the account was created
@@ -49,37 +49,50 @@ public record Invitation(
     String create() throws SkerryException;
   }
 
-  static Invitation create(
-      ClusterAdmin cluster, String name, List<String> groups, Duration ttl, TokenSource tokens)
+  /// The server decides whether the name is free, before anything else is changed.
+  static Invitation ofNewUser(
+      ClusterAdmin cluster, NewUser wanted, Duration ttl, TokenSource tokens)
       throws SkerryException {
-    Optional<UserAccount> existing = cluster.findUser(name);
-    UserAccount before =
-        existing.isPresent() ? existing.get() : cluster.createUser(name, 0, List.of());
-    List<String> added = groups.stream().distinct().filter(it -> !before.isMemberOf(it)).toList();
-    List<NewGroup> created = new ArrayList<>();
-    UserAccount user = before;
-    if (!added.isEmpty()) {
-      List<String> known = cluster.groups().stream().map(UserGroup::name).toList();
-      for (String group : added) {
-        if (!known.contains(group)) {
-          cluster.createGroup(group, 0);
-          created.add(new NewGroup(group, Spelling.suggestion(group, known)));
+    UserAccount user = cluster.createUser(wanted.name(), wanted.uid(), List.of());
+    try {
+      List<String> added =
+          wanted.groups().stream().distinct().filter(it -> !it.equals(wanted.name())).toList();
+      List<NewGroup> created = new ArrayList<>();
+      if (!added.isEmpty()) {
+        List<String> known = cluster.groups().stream().map(UserGroup::name).toList();
+        for (String group : added) {
+          if (!known.contains(group)) {
+            cluster.createGroup(group, 0);
+            created.add(new NewGroup(group, Spelling.suggestion(group, known)));
+          }
         }
+        user = cluster.setUserGroups(wanted.name(), added);
       }
-      user =
-          cluster.setUserGroups(
-              name, Stream.concat(before.manualGroups().stream(), added.stream()).toList());
+      Instant expires = expiry(ttl);
+      String token = tokens.create();
+      return new Invitation(
+          user, true, added, created, token, cluster.credentials().signInLink(token), expires);
+    } catch (SkerryException e) {
+      // The corrected request must find the name free.
+      if (e.errorCode() == ErrorCode.INVALID_ARGUMENT) {
+        cluster.deleteUser(wanted.name());
+      }
+      throw e;
     }
-    Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  static Invitation ofDevice(ClusterAdmin cluster, String name, Duration ttl, TokenSource tokens)
+      throws SkerryException {
+    Instant expires = expiry(ttl);
     String token = tokens.create();
+    UserAccount user =
+        cluster.findUser(name).orElseThrow(() -> SkerryException.of(ErrorCode.NOT_FOUND, name));
     return new Invitation(
-        user,
-        existing.isEmpty(),
-        added,
-        created,
-        token,
-        cluster.credentials().signInLink(token),
-        expires);
+        user, false, List.of(), List.of(), token, cluster.credentials().signInLink(token), expires);
+  }
+
+  private static Instant expiry(Duration ttl) {
+    return Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /// Returns whether a join token names only loopback addresses, which no other machine can use.

@@ -35,6 +35,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.DirectoryQuotas;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.admin.HostAccountCalls;
 import io.skerry.client.internal.admin.QuotaCalls;
 import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.content.DataContext;
@@ -67,6 +68,7 @@ import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.HostAccount;
 import io.skerry.client.spi.LinkedInodes;
 import io.skerry.client.spi.NamespaceSite;
 import io.skerry.client.spi.WriteDelegation;
@@ -814,6 +816,9 @@ final class RemoteFileSystem implements FileSystem {
     if (type == NamespaceSite.Source.class) {
       NamespaceSite.Source source = path -> new NamespaceSite(cluster, List.of(), this, () -> true);
       return type.cast(source);
+    }
+    if (type == HostAccount.Source.class) {
+      return type.cast(new HostAccountCalls(calls));
     }
     if (type == LinkedInodes.class) {
       return type.cast(new RemoteLinkedInodes(calls));

@@ -13,9 +13,6 @@ final class ClusterAccounts implements Accounts {
     Map<String, Integer> load() throws IOException;
   }
 
-  private static final int FIRST_ASSIGNED_ID = 1000;
-  private static final int NOBODY = 65_534;
-
   private final Loader loader;
   private @Nullable Map<String, Integer> ids;
 
@@ -33,11 +30,6 @@ final class ClusterAccounts implements Accounts {
   @Override
   public Optional<Integer> id(String name) throws IOException {
     return Optional.ofNullable(ids().get(name));
-  }
-
-  @Override
-  public boolean isFree(int id) throws IOException {
-    return id >= FIRST_ASSIGNED_ID && id < NOBODY && name(id).isEmpty();
   }
 
   @Override

@@ -10,9 +10,4 @@ public interface Accounts {
 
   /// Returns the name of an ID, or empty if there is no such account.
   Optional<String> name(int id) throws IOException;
-
-  /// Returns whether the store may by itself give an ID to a future account.
-  default boolean isFree(int id) throws IOException {
-    return false;
-  }
 }

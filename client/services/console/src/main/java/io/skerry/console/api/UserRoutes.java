@@ -4,11 +4,13 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.AccountChange.Kind;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Invitation;
+import io.skerry.client.admin.Reassigned;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +36,10 @@ public final class UserRoutes {
 
   record Invitee(String name, List<String> groups, Role role) {}
 
+  record DeviceOwner(String name, Role role) {}
+
+  record Transfer(String from, String to) {}
+
   record Invited(
       String token,
       Optional<String> link,
@@ -56,7 +62,9 @@ public final class UserRoutes {
     routes.get("/api/accounts", _ -> new Accounts(cluster.users(), cluster.groups()));
     routes.post("/api/users/create", call -> createUser(call.json(NewUser.class)));
     routes.post("/api/users/groups", call -> setGroups(call.json(Membership.class)));
-    routes.post("/api/users/invite", call -> invite(call.json(Invitee.class)));
+    routes.post("/api/users/invite", call -> invite(call.json(Invitee.class), /* newUser= */ true));
+    routes.post("/api/users/add-device", call -> addDevice(call.json(DeviceOwner.class)));
+    routes.post("/api/users/transfer", call -> transfer(call.json(Transfer.class)));
     routes.post("/api/users/revoke", call -> revokeUser(call.json(Named.class).name()));
     routes.post("/api/users/delete", call -> deleteUser(call.json(Named.class).name()));
     routes.action("/api/groups/create", call -> createGroup(call.json(NewGroup.class)));
@@ -85,7 +93,15 @@ public final class UserRoutes {
     return AccountOutcome.of(cluster, Kind.DELETE_USER.of(name), () -> cluster.deleteUser(name));
   }
 
-  private Invited invite(Invitee request) throws IOException {
+  private Reassigned transfer(Transfer request) throws IOException {
+    return cluster.transferFiles(request.from(), request.to());
+  }
+
+  private Invited addDevice(DeviceOwner owner) throws IOException {
+    return invite(new Invitee(owner.name(), List.of(), owner.role()), /* newUser= */ false);
+  }
+
+  private Invited invite(Invitee request, boolean newUser) throws IOException {
     if (!request.role().isUser()) {
       throw ApiException.badRequest("The role must be user, operator or admin");
     }
@@ -96,9 +112,11 @@ public final class UserRoutes {
                 .credentials()
                 .mirrorWarnings(Kind.INVITE_USER.of(request.name()).withGroups(request.groups()))
             : List.of();
+    Duration ttl = brief ? SHORT_TTL : INVITATION_TTL;
     Invitation it =
-        cluster.invite(
-            request.role(), request.name(), request.groups(), brief ? SHORT_TTL : INVITATION_TTL);
+        newUser
+            ? cluster.invite(request.role(), request.name(), request.groups(), ttl)
+            : cluster.inviteDevice(request.role(), request.name(), "", ttl, TokenScope.FULL);
     return new Invited(
         it.token(),
         it.link(),

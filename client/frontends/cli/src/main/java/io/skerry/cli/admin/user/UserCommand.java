@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
       UserInvite.class,
       UserCreate.class,
       UserGroups.class,
+      UserSetUid.class,
+      UserTransfer.class,
       UserRevoke.class,
       UserDelete.class,
       UserImpersonate.class

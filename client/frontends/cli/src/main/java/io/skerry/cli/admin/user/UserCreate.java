@@ -24,7 +24,7 @@ public final class UserCreate extends AdminCommand {
       names = "--uid",
       paramLabel = "N",
       converter = PosixIdConverter.class,
-      description = "User ID (default: the next free one).")
+      description = "User ID; the user gets the files that have it (default: an unused one).")
   private int uid;
 
   @Option(

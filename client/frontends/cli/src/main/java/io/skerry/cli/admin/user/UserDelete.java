@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     header = "Permanently delete a user.",
     description =
         "Ends the user's certificates, tokens, sessions and grants within a minute. Files remain"
-            + " under the numeric uid, which is never assigned again automatically. You cannot"
+            + " under the numeric uid; skerry user transfer gives them to another user. You cannot"
             + " delete yourself or the only owner of a namespace.",
     footer = {"  skerry --as admin user delete carol"})
 public final class UserDelete extends AdminCommand {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  skerry --as admin user impersonate gateway alice,bob",
-      "  skerry --as admin user impersonate gateway 1000-59999,65534",
+      "  skerry --as admin user impersonate gateway all",
       "  skerry --as admin user impersonate gateway none"
     })
 public final class UserImpersonate extends AdminCommand {

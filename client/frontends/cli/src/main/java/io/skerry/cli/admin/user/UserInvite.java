@@ -6,6 +6,8 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.Invitation;
+import io.skerry.client.admin.NewUser;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.ShellCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,19 +19,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Creates a user, missing groups and a join token. Can be repeated after any failure.
+/// Creates a join token for a new user, or for another device of an existing one.
 @Command(
     name = "invite",
     header = "Invite a colleague: print a command for one device and a link for a browser.",
     description =
-        "Creates the user and the groups if they do not exist. For an existing user, adds the"
-            + " groups and invites another device. One of the two works, once, for anyone who"
-            + " has it,"
-            + " so send it privately; skerry user revoke cancels it.",
+        "Creates the user, and the groups that do not exist. A name that is in use is refused. One"
+            + " of the two works, once, for anyone who has it, so send it privately; skerry user"
+            + " revoke cancels it.",
     footer = {
       "  skerry --as admin user invite carol --groups team",
-      "  skerry --as admin user invite dave --ttl 14d",
-      "  skerry --as admin user invite dave --path /team/slides --read-only --note kiosk"
+      "  skerry --as admin user invite dave --uid 5001 --ttl 14d",
+      "  skerry --as admin user invite dave --add-device --path /team/slides --read-only"
     })
 public final class UserInvite extends Subcommand {
   private static final Duration MAX_TTL = Duration.ofDays(30);
@@ -53,6 +54,20 @@ public final class UserInvite extends Subcommand {
   private List<String> groups = List.of();
 
   @Option(
+      names = "--uid",
+      paramLabel = "N",
+      converter = PosixIdConverter.class,
+      description = "User ID; the user gets the files that have it (default: an unused one).")
+  private int uid;
+
+  @Option(
+      names = "--add-device",
+      description =
+          "Invite into the account of an existing user: for another device, or after an invitation"
+              + " has expired.")
+  private boolean addDevice;
+
+  @Option(
       names = "--ttl",
       paramLabel = "DURATION",
       description = "Lifetime of the invitation, at most 30d (default: 7d).")
@@ -70,10 +85,19 @@ public final class UserInvite extends Subcommand {
       throw CommandException.usage(
           "--ttl must be between 1m and " + Quantity.formatDuration(MAX_TTL));
     }
+    if (addDevice && (uid != 0 || !groups.isEmpty())) {
+      throw CommandException.usage(
+          "--add-device does not change the account; see skerry user groups and skerry user"
+              + " set-uid");
+    }
     return options.run(
         context(),
         AccountChange.Kind.INVITE_USER.of(name).withGroups(groups),
-        (cluster, note, scope) -> print(cluster.invite(name, groups, note, ttl, scope)));
+        (cluster, note, scope) ->
+            print(
+                addDevice
+                    ? cluster.inviteDevice(Role.USER, name, note, ttl, scope)
+                    : cluster.invite(new NewUser(name, uid, groups), note, ttl, scope)));
   }
 
   private void print(Invitation invitation) throws IOException {
@@ -85,9 +109,6 @@ public final class UserInvite extends Subcommand {
     }
     if (!invitation.addedTo().isEmpty()) {
       terminal().note("added " + name + " to " + String.join(", ", invitation.addedTo()));
-    }
-    if (!invitation.newUser()) {
-      terminal().note("user " + name + " already exists; inviting another device");
     }
     if (Invitation.isLoopbackOnly(invitation.token())) {
       terminal()

@@ -21,6 +21,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.Partners;
 import io.skerry.client.admin.QuorumReport;
+import io.skerry.client.admin.Reassigned;
 import io.skerry.client.admin.Rollbacks;
 import io.skerry.client.admin.SignOn;
 import io.skerry.client.admin.Stores;
@@ -293,6 +294,16 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
+  public Reassigned setUid(String name, int uid) throws SkerryException {
+    return new ReassignmentCalls(calls, this).setUid(name, uid);
+  }
+
+  @Override
+  public Reassigned transferFiles(String from, String to) throws SkerryException {
+    return new ReassignmentCalls(calls, this).transfer(from, to);
+  }
+
+  @Override
   public void deleteUser(String name) throws SkerryException {
     var request = DeleteUserRequest.newBuilder().setName(name);
     calls.administer(ClusterServiceGrpc.getDeleteUserMethod(), id -> request.setId(id).build());
@@ -317,10 +328,7 @@ public final class AdminCalls implements ClusterAdmin {
   public UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException {
     var request = CreateUserRequest.newBuilder().setName(name).setUid(uid).addAllGroups(groups);
     var reply =
-        calls.mutateCluster(
-            "user " + name,
-            ClusterServiceGrpc.getCreateUserMethod(),
-            id -> request.setId(id).build());
+        calls.administer(ClusterServiceGrpc.getCreateUserMethod(), id -> request.setId(id).build());
     return ClusterMapper.user(reply.getUser());
   }
 

@@ -61,7 +61,7 @@ function CreateButton({ kind: { title, path, lifetimes, result }, onCreate }) {
 }
 
 async function inviteDevice() {
-  const invitation = await post('/api/users/invite', { name: session.get().user, groups: [], role: 'user' });
+  const invitation = await post('/api/users/add-device', { name: session.get().user, role: 'user' });
   openDialog(html`<${Invitation} title="Connect a device" ...${invitation} />`);
 }
 

@@ -61,17 +61,29 @@ function editGroups({ name, groups, provider }, change) {
 
 function invite(user, query) {
   async function submit({ name = user.name, groups = '', role }) {
-    const invitation = await post('/api/users/invite', { name, groups: splitNames(groups), role });
+    const invitation = await (user
+      ? post('/api/users/add-device', { name, role })
+      : post('/api/users/invite', { name, groups: splitNames(groups), role }));
     query.reload();
     const title = `Invitation for ${invitation.newUser ? 'the new' : 'the existing'} user ${name}`;
     return { dialog: html`<${Invitation} title=${title} ...${invitation} />` };
   }
   openDialog(html`
-    <${FormDialog} title="Invite ${user?.name ?? 'a user'}" action="Create invitation" onSubmit=${submit}>
+    <${FormDialog} title=${user ? `Add a device for ${user.name}` : 'Invite a user'} action="Create invitation"
+      onSubmit=${submit}>
       ${!user && html`
-        <${Field} label="Name" name="name" required hint="The account is created if it does not exist." />
+        <${Field} label="Name" name="name" required hint="For a new account; the name must be unused." />
         <${Field} label="Groups" name="groups" hint="Names, separated by commas. Missing groups are created." />`}
       <${Field} label="Role" name="role" options=${ROLES} hint="For the browser or computer that accepts it." />
+    <//>`);
+}
+
+function transfer(change) {
+  const submit = ({ from, to }) => change('/api/users/transfer', { from, to }, `Transferred the files of ${from}`);
+  openDialog(html`
+    <${FormDialog} title="Transfer a person's files" action="Transfer" onSubmit=${submit}>
+      <${Field} label="From" name="from" required hint="The name of a present or deleted user, or a user ID." />
+      <${Field} label="To" name="to" required hint="Gets the files, roles and shares. This cannot be undone." />
     <//>`);
 }
 
@@ -115,7 +127,7 @@ const userColumns = (change, query) => [
     title: 'Actions',
     kind: 'actions',
     cell: (user) => html`
-      <${Button} small label="Invite ${user.name}" onClick=${() => invite(user, query)}>Invite<//>
+      <${Button} small label="Add a device for ${user.name}" onClick=${() => invite(user, query)}>Add device<//>
       <${Button} small label="Groups of ${user.name}" onClick=${() => editGroups(user, change)}>Groups<//>
       <${Button} small label="Revoke ${user.name}" onClick=${() => revoke(user, change)}>Revoke<//>
       <${Button} small kind="ghost" icon="trash" label="Delete user ${user.name}"
@@ -170,6 +182,7 @@ function Accounts(params) {
       ${isAdmin() && (showGroups ? html`
         <${Button} kind="primary" icon="plus" onClick=${() => createGroup(change)}>New group<//>` : html`
         <${Button} onClick=${() => createUser(change)}>New user<//>
+        <${Button} onClick=${() => transfer(change)}>Transfer files<//>
         <${Button} kind="primary" icon="plus" onClick=${() => invite(null, query)}>Invite user<//>`)}
     <//>
     <${Tabs} label="Accounts" tabs=${TABS} current=${tab.id} />
