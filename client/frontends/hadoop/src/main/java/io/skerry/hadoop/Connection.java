@@ -2,12 +2,14 @@ package io.skerry.hadoop;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.auth.Login;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.transport.security.PeerIdentity;
+import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +38,8 @@ final class Connection implements AutoCloseable {
   private static final long POLICY_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Skerry skerry;
+  private final FileSystem files;
+  private final Optional<String> proxyUser;
   private final String user;
   private final Optional<Login> login;
   private final ThreadPoolExecutor workers;
@@ -43,10 +47,21 @@ final class Connection implements AutoCloseable {
   private final Cleanup cleanup;
   private volatile long lastRefreshNanos = System.nanoTime();
 
+  /// Acts for the current thread's proxy user, if there is one.
+  ///
   /// @param owner the object whose garbage collection closes this connection
-  Connection(Object owner, ClientConfig config) {
+  Connection(Object owner, ClientConfig config) throws IOException {
+    String identity =
+        PeerIdentity.of(config.tls().chain().get(0)).map(PeerIdentity::name).orElse("");
+    proxyUser = ProxyUsers.otherThan(identity);
+    user = proxyUser.orElse(identity);
     skerry = Skerry.connect(config);
-    user = PeerIdentity.of(config.tls().chain().get(0)).map(PeerIdentity::name).orElse("");
+    try {
+      files = proxyUser.isPresent() ? ProxyUsers.impersonate(skerry, user) : skerry.files();
+    } catch (IOException | RuntimeException e) {
+      skerry.close();
+      throw e;
+    }
     login = config.login();
     workers =
         new ThreadPoolExecutor(
@@ -84,14 +99,20 @@ final class Connection implements AutoCloseable {
   }
 
   FileSystem files() {
-    return skerry.files();
+    return files;
   }
 
-  Skerry skerry() {
-    return skerry;
+  /// Returns the calls about the cluster, which are made as the service even for a proxy user.
+  ClusterAdmin admin() {
+    return skerry.cluster();
   }
 
-  /// Returns the identity name from the client certificate.
+  /// Returns whether file operations have the permissions of a proxy user.
+  boolean isImpersonating() {
+    return proxyUser.isPresent();
+  }
+
+  /// Returns the name of the user whose permissions apply.
   String user() {
     return user;
   }

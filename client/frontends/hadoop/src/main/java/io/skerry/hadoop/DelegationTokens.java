@@ -27,14 +27,11 @@ final class DelegationTokens {
   /// @param uri the file system URI, used as the service name by which tasks find the token
   static Optional<Token<SkerryTokenIdentifier>> issue(
       Connection connection, URI uri, String renewer, Duration ttl) throws IOException {
-    UserGroupInformation principal = UserGroupInformation.getCurrentUser();
-    if (principal.getRealUser() != null
-        && !principal.getShortUserName().equals(connection.user())) {
-      // A service is submitting a job for another user, whose code would gain all the service's
-      // permissions.
+    if (connection.isImpersonating()) {
+      // The token would be the service's, and the job's code would gain all its permissions.
       throw new AccessControlException(
-          "%s: proxy user %s cannot obtain a token for %s; give the job a token for its own user"
-              .formatted(uri, principal.getShortUserName(), connection.user()));
+          "%s: proxy user %s cannot obtain a token; give the job a token of that user"
+              .formatted(uri, connection.user()));
     }
     Optional<Login> existingLogin = connection.login();
     if (existingLogin.isPresent()) {
@@ -46,8 +43,8 @@ final class DelegationTokens {
       return Optional.of(token(identifier, login.text(), uri));
     }
     NewAccessToken created =
-        HadoopExceptions.call(() ->
-            connection.skerry().cluster().createAccessToken("", "Hadoop, renewer " + renewer, ttl));
+        HadoopExceptions.call(
+            () -> connection.admin().createAccessToken("", "Hadoop, renewer " + renewer, ttl));
     Instant expiresAt = created.status().expires().orElseThrow();
     return Optional.of(
         token(identifier(created.status().user(), renewer, expiresAt), created.text(), uri));

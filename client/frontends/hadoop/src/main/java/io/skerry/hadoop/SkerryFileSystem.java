@@ -120,7 +120,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   /// workload, whose tasks present their own service account tokens.
   @Override
   public @Nullable Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
-    requireOpen();
+    requireOwnUser();
     return DelegationTokens.issue(
             cluster().connection(),
             uri,
@@ -141,6 +141,18 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   final void requireOpen() throws IOException {
     if (closed) {
       throw new IOException(uri + ": the file system is closed");
+    }
+  }
+
+  /// Refuses a proxy user who has reached another user's instance, such as the service's own.
+  private void requireOwnUser() throws IOException {
+    requireOpen();
+    String user = cluster().connection().user();
+    Optional<String> other = ProxyUsers.otherThan(user);
+    if (other.isPresent()) {
+      throw new AccessControlException(
+          "%s: this file system acts as %s; get one for proxy user %s inside doAs"
+              .formatted(uri, user, other.get()));
     }
   }
 
@@ -165,14 +177,14 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   final String beginRead(String operation, Path path) throws IOException {
-    requireOpen();
+    requireOwnUser();
     statistics.incrementReadOps(1);
     operations.count(operation);
     return toClusterPath(path);
   }
 
   final String beginWrite(String operation, Path path) throws IOException {
-    requireOpen();
+    requireOwnUser();
     statistics.incrementWriteOps(1);
     operations.count(operation);
     return toClusterPath(path);
@@ -227,6 +239,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FsStatus getStatus(@Nullable Path path) throws IOException {
+    requireOwnUser();
     return SpaceUsage.of(
         cluster().connection(), toClusterPath(path == null ? new Path("/") : path));
   }
@@ -475,6 +488,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     if (!file.isFile() || file.getLen() <= start || length == 0) {
       return new BlockLocation[0];
     }
+    requireOwnUser();
     return cluster().locations().of(toClusterPath(file.getPath()), start, length);
   }
 
@@ -516,6 +530,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   /// Requires administrator privileges.
   @Override
   public void setQuota(Path path, long inodeQuota, long spaceQuota) throws IOException {
+    requireOwnUser();
     SpaceUsage.setQuota(cluster().connection(), toClusterPath(path), inodeQuota, spaceQuota);
   }
 
@@ -560,19 +575,21 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   public void access(Path path, FsAction action) throws IOException {
     String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
     io.skerry.client.FileStatus status = cluster().directories().status(file);
-    if (status.isHistory()) {
-      // Only the server knows the present permissions.
+    boolean impersonating = cluster().connection().isImpersonating();
+    if (status.isHistory() || impersonating) {
+      // Only the server knows the present permissions, and those of a proxy user.
       HadoopExceptions.call(() -> cluster().files().access(file, AclMapper.toBits(action)));
     }
     boolean allowed =
-        HadoopExceptions.call(() -> {
-          FileAcls acls =
-              status.hasAcl()
-                  ? cluster().files().attributes().acl(file)
-                  : new FileAcls(status, List.of(), List.of());
-          UserAccount caller = cluster().connection().skerry().cluster().whoAmI();
-          return acls.allows(caller, AclMapper.toBits(action));
-        });
+        impersonating
+            || HadoopExceptions.call(() -> {
+              FileAcls acls =
+                  status.hasAcl()
+                      ? cluster().files().attributes().acl(file)
+                      : new FileAcls(status, List.of(), List.of());
+              UserAccount caller = cluster().connection().admin().whoAmI();
+              return acls.allows(caller, AclMapper.toBits(action));
+            });
     if (!allowed) {
       throw new AccessControlException(path + ": permission denied for " + action);
     }

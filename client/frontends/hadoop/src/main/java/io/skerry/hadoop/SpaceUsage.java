@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.QuotaUsage;
+import org.apache.hadoop.security.AccessControlException;
 
 /// Reports raw storage capacity, and reads and sets quotas.
 final class SpaceUsage {
@@ -25,8 +26,7 @@ final class SpaceUsage {
       SpaceStatus space = HadoopExceptions.call(() -> connection.files().space(namespace));
       return status(space.capacityBytes(), space.freeBytes());
     }
-    ClusterDescription cluster =
-        HadoopExceptions.call(() -> connection.skerry().cluster().describe());
+    ClusterDescription cluster = HadoopExceptions.call(() -> connection.admin().describe());
     long capacity = 0;
     long free = 0;
     for (ClusterDescription.Node node : cluster.nodes()) {
@@ -91,9 +91,12 @@ final class SpaceUsage {
               connection.replicas(namespace),
               current.map(DirectoryQuotaStatus::quotaBytes));
       if (ClusterPaths.isNamespace(path)) {
+        if (connection.isImpersonating()) {
+          // The call would have the service's permissions.
+          throw new AccessControlException(path + ": a proxy user cannot set a namespace's quota");
+        }
         connection
-            .skerry()
-            .cluster()
+            .admin()
             .updateNamespace(
                 namespace,
                 NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, bytes)

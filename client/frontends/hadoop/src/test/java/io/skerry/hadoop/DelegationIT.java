@@ -6,16 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.IdRange;
 import java.io.IOException;
 import java.net.URI;
 import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileContext;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsAction;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.Credentials;
 import org.apache.hadoop.security.UserGroupInformation;
@@ -35,9 +41,14 @@ final class DelegationIT {
       throws IOException, InterruptedException {
     UserGroupInformation task = UserGroupInformation.createRemoteUser("container");
     task.addCredentials(credentials);
+    return open(task, configuration);
+  }
+
+  private static FileSystem open(UserGroupInformation user, Configuration configuration)
+      throws IOException, InterruptedException {
     PrivilegedExceptionAction<FileSystem> action =
         () -> FileSystem.newInstance(CLUSTER, configuration);
-    return task.doAs(action);
+    return user.doAs(action);
   }
 
   @Test
@@ -74,14 +85,66 @@ final class DelegationIT {
     assertThrows(IOException.class, () -> open(credentials, bare));
   }
 
+  /// The service is alice, who owns the namespace.
   @Test
-  void proxyUserCannotObtainServiceToken() throws Exception {
-    UserGroupInformation bob =
-        UserGroupInformation.createProxyUser("bob", UserGroupInformation.getCurrentUser());
-    try (FileSystem files =
-        FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI))) {
-      PrivilegedExceptionAction<Token<?>> requestToken = () -> files.getDelegationToken("yarn");
+  void proxyUserHasItsOwnPermissionsOrIsRefused() throws Exception {
+    Configuration settings = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    Path shared = new Path("/demo/proxied");
+    Path secret = new Path(shared, "secret");
+    UserGroupInformation bob = proxy("bob");
+    try (FileSystem service = FileSystem.newInstance(settings);
+        FileSystem files = open(bob, settings)) {
+      FileSystem.mkdirs(service, shared, new FsPermission((short) 0777));
+      FileSystem.create(service, secret, new FsPermission((short) 0600)).close();
+      assertThrows(AccessControlException.class, () -> files.getFileStatus(secret), "no grant");
+      assertThrows(AccessControlException.class, () -> open(proxy("nobody-here"), settings));
+
+      allowAliceToImpersonateBob(settings);
+      files.create(new Path(shared, "own")).close();
+      assertEquals("bob", files.getFileStatus(new Path(shared, "own")).getOwner());
+      assertEquals("bob", files.getHomeDirectory().getName());
+      assertConfined(files, secret);
+
+      PrivilegedExceptionAction<?> read = () -> service.open(secret);
+      assertThrows(AccessControlException.class, () -> bob.doAs(read));
+      PrivilegedExceptionAction<?> requestToken = () -> service.getDelegationToken("yarn");
       assertThrows(AccessControlException.class, () -> bob.doAs(requestToken));
+      PrivilegedExceptionAction<?> readInContext =
+          () -> FileContext.getFileContext(settings).open(secret);
+      assertThrows(AccessControlException.class, () -> bob.doAs(readInContext));
+
+      bob.addToken(service.getDelegationToken("yarn"));
+      try (FileSystem withServiceToken = open(bob, settings)) {
+        assertConfined(withServiceToken, secret);
+      }
+    }
+  }
+
+  private static void assertConfined(FileSystem files, Path secret) {
+    assertThrows(AccessControlException.class, () -> files.open(secret));
+    assertThrows(AccessControlException.class, () -> files.access(secret, FsAction.READ));
+    assertThrows(AccessControlException.class, () -> files.createSnapshot(new Path("/demo"), "s"));
+    assertThrows(
+        AccessControlException.class, () -> files.setQuota(secret.getParent(), 9, 1 << 20));
+    assertThrows(AccessControlException.class, () -> files.setQuota(new Path("/demo"), -1, -1));
+    assertThrows(AccessControlException.class, () -> files.getDelegationToken("yarn"));
+  }
+
+  private static UserGroupInformation proxy(String name) throws IOException {
+    return UserGroupInformation.createProxyUser(name, UserGroupInformation.getCurrentUser());
+  }
+
+  private static void allowAliceToImpersonateBob(Configuration settings) throws IOException {
+    Configuration asAdmin = new Configuration(settings);
+    asAdmin.set("fs.skerry.identity", "admin");
+    try (Skerry admin = Skerry.connect(new Settings(CLUSTER, asAdmin).clientConfig())) {
+      int uid =
+          admin.cluster().users().stream()
+              .filter(it -> it.name().equals("bob"))
+              .findFirst()
+              .orElseThrow()
+              .uid();
+      admin.cluster().setImpersonation("alice", List.of(new IdRange(uid, uid)));
     }
   }
 
