@@ -39,7 +39,7 @@ final class ClientApi implements AutoCloseable {
     new UserRoutes(skerry).register(routes);
     new AccountRoutes(visitor.personalClient()).register(routes);
     new AuditRoutes(skerry).register(routes);
-    files = new FileRoutes(visitor.personalClient());
+    files = new FileRoutes(visitor.personalClient(), visitor.identity().name());
     files.register(routes);
   }
 

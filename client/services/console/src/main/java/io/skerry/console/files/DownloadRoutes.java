@@ -60,8 +60,8 @@ public final class DownloadRoutes {
   private final FileSystem files;
   private final int maxSelectionChars;
 
-  public DownloadRoutes(FileSystem files) {
-    this(files, MAX_SELECTION_CHARS, TransferMemory.forUser());
+  DownloadRoutes(FileSystem files, String user) {
+    this(files, MAX_SELECTION_CHARS, TransferMemory.forDownloads(user));
   }
 
   /// @param maxSelectionChars lower for anonymous callers

@@ -6,11 +6,14 @@ import io.skerry.console.http.Routes;
 /// The API of the Files page. Thread-safe.
 public final class FileRoutes implements AutoCloseable {
   private final Skerry skerry;
+  private final String user;
   private final RestoreRoutes restores;
   private final MoveRoutes moves;
 
-  public FileRoutes(Skerry skerry) {
+  /// @param user shares the memory for transfers with that user's other sessions
+  public FileRoutes(Skerry skerry, String user) {
     this.skerry = skerry;
+    this.user = user;
     this.restores = new RestoreRoutes(skerry);
     this.moves = new MoveRoutes(skerry);
   }
@@ -20,8 +23,8 @@ public final class FileRoutes implements AutoCloseable {
     new AccessRoutes(skerry).register(routes);
     new DirectoryRoutes(skerry).register(routes);
     new ShareRoutes(skerry).register(routes);
-    new UploadRoutes(skerry).register(routes);
-    new DownloadRoutes(skerry.files()).register(routes);
+    new UploadRoutes(skerry, user).register(routes);
+    new DownloadRoutes(skerry.files(), user).register(routes);
     new TextRoutes(skerry.files()).register(routes);
     new VersionRoutes(skerry).register(routes);
     new SnapshotRoutes(skerry.files().snapshots()).register(routes);

@@ -1,41 +1,63 @@
 package io.skerry.console.files;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the heap that transfers hold outside the library's own budget. Instances draw on one
-/// pool, because all users share the heap. Each instance may use only a part of it, so that one
-/// user's stalled transfers do not block the others. Thread-safe.
+/// Limits the heap that transfers hold outside the library's own budget. An instance is one party's
+/// share of a pool: a user's uploads or downloads in all sessions, or the visitors of one link. A
+/// party that already holds memory must leave at least as much free as it holds, so stalled
+/// transfers do not block a party that has none. Thread-safe.
 final class TransferMemory {
   private static final int SHARE_BYTES = 16 << 20;
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
-  private static final Semaphore USERS = newPool(HeapBudget.bytes() / 4);
-  private static final Semaphore VISITORS = newPool(HeapBudget.bytes() / 8);
+  private static final Pool USERS = new Pool(HeapBudget.bytes() / 4, MAX_WAIT);
+  private static final Pool VISITORS = new Pool(HeapBudget.bytes() / 8, MAX_WAIT);
 
-  private final Semaphore share = new Semaphore(SHARE_BYTES, true);
-  private final Semaphore pool;
+  /// By user. An entry lasts while a session refers to it.
+  private static final Cache<String, TransferMemory> UPLOADS =
+      Caffeine.newBuilder().weakValues().build();
 
-  private TransferMemory(Semaphore pool) {
+  private static final Cache<String, TransferMemory> DOWNLOADS =
+      Caffeine.newBuilder().weakValues().build();
+
+  private final Pool pool;
+
+  /// Guarded by the pool.
+  private long held;
+
+  /// Memory that parties share. Its monitor guards all amounts.
+  static final class Pool {
+    private final Duration maxWait;
+    private long free;
+
+    Pool(long bytes, Duration maxWait) {
+      this.maxWait = maxWait;
+      free = Math.max(bytes, 2L * SHARE_BYTES);
+    }
+  }
+
+  TransferMemory(Pool pool) {
     this.pool = pool;
   }
 
-  static TransferMemory forUser() {
-    return new TransferMemory(USERS);
+  static TransferMemory forUploads(String user) {
+    return UPLOADS.get(user, _ -> new TransferMemory(USERS));
+  }
+
+  static TransferMemory forDownloads(String user) {
+    return DOWNLOADS.get(user, _ -> new TransferMemory(USERS));
   }
 
   /// Draws on another pool, so that the visitors of share links cannot block users.
   static TransferMemory forVisitors() {
     return new TransferMemory(VISITORS);
-  }
-
-  private static Semaphore newPool(long bytes) {
-    return new Semaphore(Math.clamp(bytes, SHARE_BYTES, Integer.MAX_VALUE), true);
   }
 
   /// Memory that is reserved until it is closed, exactly once.
@@ -48,25 +70,39 @@ final class TransferMemory {
   ///
   /// @throws SkerryException BUSY if none becomes free in time
   Reservation reserve(int bytes) throws IOException {
-    acquire(share, bytes);
-    try {
-      acquire(pool, bytes);
-    } catch (IOException e) {
-      share.release(bytes);
-      throw e;
+    long deadline = System.nanoTime() + pool.maxWait.toNanos();
+    synchronized (pool) {
+      while (!fits(bytes)) {
+        awaitRelease(deadline);
+      }
+      add(bytes);
     }
     return () -> {
-      pool.release(bytes);
-      share.release(bytes);
+      synchronized (pool) {
+        add(-bytes);
+        pool.notifyAll();
+      }
     };
   }
 
-  private static void acquire(Semaphore memory, int bytes) throws IOException {
+  private boolean fits(int bytes) {
+    long after = held + bytes;
+    return held == 0 ? bytes <= pool.free : after <= Math.min(SHARE_BYTES, pool.free - bytes);
+  }
+
+  private void add(int bytes) {
+    held += bytes;
+    pool.free -= bytes;
+  }
+
+  private void awaitRelease(long deadline) throws IOException {
+    long remaining = deadline - System.nanoTime();
+    if (remaining <= 0) {
+      throw new SkerryException(
+          ErrorCode.BUSY, "", "Too many transfers are in progress; try again");
+    }
     try {
-      if (!memory.tryAcquire(bytes, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new SkerryException(
-            ErrorCode.BUSY, "", "Too many transfers are in progress; try again");
-      }
+      TimeUnit.NANOSECONDS.timedWait(pool, remaining);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the transfer was interrupted");

@@ -91,12 +91,13 @@ final class UploadRoutes {
   /// @param position how many bytes of an incomplete file are stored
   record Progress(long position) {}
 
-  private final TransferMemory memory = TransferMemory.forUser();
+  private final TransferMemory memory;
   private final Parallel parallel = new Parallel(THREADS);
   private final Skerry skerry;
   private final FileSystem files;
 
-  UploadRoutes(Skerry skerry) {
+  UploadRoutes(Skerry skerry, String user) {
+    this.memory = TransferMemory.forUploads(user);
     this.skerry = skerry;
     this.files = skerry.files();
   }
