@@ -15,7 +15,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,9 +49,14 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
+  /// @param bulk whether it holds what callers produce beyond their allowance, so that one caller's
+  ///   flood displaces neither the records of ordinary activity nor those that preceded the flood
+  private record Series(Category category, boolean bulk) {}
+
   private final String server;
   private final InstantSource clock;
-  private final Map<Category, AuditFiles> files = new EnumMap<>(Category.class);
+  private final Map<Series, AuditFiles> files = new LinkedHashMap<>();
+  private final AuditAllowances allowances = new AuditAllowances();
   private long lastMicros;
   private long lostRecords;
   private long lostUntilMicros;
@@ -66,7 +71,13 @@ public final class AuditLog implements AutoCloseable {
     this.server = server;
     this.clock = clock;
     for (Category category : Category.values()) {
-      files.put(category, new AuditFiles(directory, category.label(), fileBytes));
+      files.put(
+          new Series(category, false), new AuditFiles(directory, category.label(), fileBytes));
+      if (category != Category.ADMIN) {
+        files.put(
+            new Series(category, true),
+            new AuditFiles(directory, category.label() + "-bulk", fileBytes));
+      }
     }
   }
 
@@ -93,8 +104,12 @@ public final class AuditLog implements AutoCloseable {
     }
     long now = AuditLines.micros(clock.instant());
     lastMicros = lastMicros - now > MAX_CLOCK_LAG_MICROS ? now : Math.max(now, lastMicros + 1);
+    AuditRecordInfo timed = record.setTimeMicros(lastMicros).build();
+    String caller = category + " " + timed.getPrincipal().split(" ", 2)[0];
+    int bytes = Math.min(timed.getSerializedSize(), AuditLines.MAX_BYTES);
+    boolean bulk = category != Category.ADMIN && !allowances.admit(caller, bytes, lastMicros);
     try {
-      Objects.requireNonNull(files.get(category)).append(record.setTimeMicros(lastMicros).build());
+      Objects.requireNonNull(files.get(new Series(category, bulk))).append(timed);
     } catch (IOException e) {
       lostUntilMicros = lastMicros + 1;
       if (Long.bitCount(++lostRecords) == 1) {
@@ -144,20 +159,22 @@ public final class AuditLog implements AutoCloseable {
 
   private synchronized List<AuditGapInfo> gaps() {
     List<AuditGapInfo> gaps = new ArrayList<>();
-    files.forEach((category, it) ->
-        it.deletedUntil().ifPresent(until -> gaps.add(deletion(category, until))));
+    files.forEach(
+        (series, it) -> it.deletedUntil().ifPresent(until -> gaps.add(deletion(series, until))));
     if (lostRecords > 0) {
       gaps.add(gap(lostUntilMicros, "failed to store " + lostRecords + " record(s); see its log"));
     }
     return gaps;
   }
 
-  private AuditGapInfo deletion(Category category, long until) {
+  private AuditGapInfo deletion(Series series, long until) {
     return gap(
         until,
-        "has deleted its records of %s from before %s to limit their size"
+        "has deleted its records of %s%s from before %s to limit their size"
             .formatted(
-                category.contents, AuditLines.instant(until).truncatedTo(ChronoUnit.SECONDS)));
+                series.category().contents,
+                series.bulk() ? " by very busy callers" : "",
+                AuditLines.instant(until).truncatedTo(ChronoUnit.SECONDS)));
   }
 
   private AuditGapInfo gap(long until, String description) {

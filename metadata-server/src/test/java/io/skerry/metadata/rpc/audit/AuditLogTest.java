@@ -117,6 +117,24 @@ class AuditLogTest {
   }
 
   @Test
+  void floodDisplacesNeitherOtherUsersNorWhatPrecededIt() {
+    AuditLog log = open("m1", 32_000);
+    log.append(Category.USER, record("user/bob", "CreateLink before"));
+    log.append(Category.USER, record("user/eve", "CreateLink to hide"));
+    for (int i = 0; i < 20_000; i++) {
+      log.append(Category.USER, record("user/eve", "CreateSnapshot " + "x".repeat(100)));
+      if (i == 5_000) {
+        log.append(Category.USER, record("user/bob", "CreateLink during"));
+      }
+    }
+
+    assertEquals(
+        List.of("CreateLink during", "CreateLink to hide", "CreateLink before"),
+        actions(readAll(ALL.toBuilder().setText("CreateLink").build(), log::search)));
+    assertTrue(readAll(ALL, log::search).size() < 15_000, "the flood is bounded");
+  }
+
+  @Test
   void hostileTextForgesNoRecord() {
     AuditLog log = open("m1", 4_000);
     String forged = "2026-01-01T00:00:00Z\tdone\tadmin/root\t\t\tDeleteUser bob\tdone";
