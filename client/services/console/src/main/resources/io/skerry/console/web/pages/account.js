@@ -15,12 +15,18 @@ const S3_KEY = {
   title: 'New S3 key',
   path: '/api/credentials/s3-key',
   lifetimes: [[0, 'Never'], [30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year']],
-  result: ({ endpoint, profile, mirrorWarnings }) => html`
+  result: ({ endpoint, certificate, profile, mirrorWarnings }) => html`
     <${Dialog} title="Your S3 key">
       ${SHOWN_ONCE}
       <${MirrorWarnings} of=${mirrorWarnings} />
       <p>Add this profile to <code>~/.aws/config</code>. Other S3 clients take the same values.</p>
       <${CommandLine} text=${profile} label="Copy profile" />
+      ${certificate && html`
+        <p>
+          <a href="data:application/x-pem-file,${encodeURIComponent(certificate)}" download="skerry-s3.pem">
+            Download the gateway's certificate</a>, and run this in the folder where you keep it:
+        </p>
+        <${CommandLine} text=${'aws configure set ca_bundle "$PWD/skerry-s3.pem" --profile skerry'} />`}
       <p>Then try it:</p>
       <${CommandLine} text="aws --profile skerry s3 ls" />
       ${!endpoint && html`
