@@ -51,6 +51,7 @@ final class PortabilityTest {
           Map.entry("HostCollector", "lists what it could not collect"),
           Map.entry("PageCache", "treats a missing file as a lack of permission"),
           Map.entry("RawArguments", "treats a missing file as valid arguments"),
+          Map.entry("ReferencedPaths", "Git reads XDG_CONFIG_HOME on every system"),
           Map.entry("EnterKey", "has a case for each system"),
           Map.entry("LocalHost", "has a case for each system"),
           Map.entry("OperatingSystem", "names the system"),

@@ -14,6 +14,7 @@ import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -21,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Files that bob supplies never become alice's configuration, identity or sync state.
+/// Files that bob supplies never become alice's configuration, identity, sync state or hooks.
 @ExtendWith(SharedCluster.class)
 final class DownloadedContentTest {
   private static final String FOREIGN_STATE = "was not written by this user's sync";
+  private static final String RUNS_COMMANDS = "could make Git or Mercurial run commands as you";
 
   private final String remote = "/demo/downloads-" + UUID.randomUUID();
   private final LocalCluster cluster;
@@ -33,7 +35,7 @@ final class DownloadedContentTest {
 
   DownloadedContentTest(LocalCluster cluster, @TempDir Path homes) throws IOException {
     this.cluster = cluster;
-    alice = CliRun.of(cluster, homes.resolve("alice"), List.of("alice"));
+    alice = CliRun.of(cluster, homes.resolve("alice"), List.of("alice", "admin"));
     bob = CliRun.of(cluster, homes.resolve("bob"), List.of("bob"));
     run(alice, "mkdir @");
     run(alice, "chmod 777 @");
@@ -126,6 +128,64 @@ final class DownloadedContentTest {
     Commands.run("cp", "-a", alice.home() + "/mine", bob.home().toString());
     run(bob, "sync mine @/bobs");
     assertEquals("file", run(bob, "ls -a @/bobs"));
+  }
+
+  /// Returns which of the settings and the hook of alice's repository name a command.
+  private List<String> commandsIn(String repository) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (String name : List.of("config", "hooks/pre-commit")) {
+      Path file = alice.home().resolve(repository + "/.git/" + name);
+      if (Files.exists(file) && Files.readString(file).contains("command")) {
+        found.add(name);
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void hooksAndSettingsArriveOnlyIfNobodyElseCanHaveWrittenThem() throws IOException {
+    String top = "/repositories-" + UUID.randomUUID(); // Unlike /demo, it keeps versions.
+    run(alice, "--as admin namespace create " + top.substring(1) + " --owner alice");
+    String repository = top + "/r";
+    List<String> both = List.of("config", "hooks/pre-commit");
+    write(alice, "laptop/.git/config", "[core]\npager = command\n");
+    write(alice, "laptop/.git/hooks/pre-commit", "command");
+    run(alice, "sync laptop " + repository);
+    run(alice, "sync desktop " + repository);
+    run(alice, "get -r " + repository + " own");
+    run(alice, "snapshot create " + top + " s");
+    run(alice, "get -r " + top + "/.snapshots/s/r restored");
+    for (String copy : List.of("desktop", "own", "restored")) {
+      assertEquals(both, commandsIn(copy), copy);
+    }
+
+    run(alice, "share add " + repository + " user:bob --write");
+    refused("get -r " + repository + " shared", RUNS_COMMANDS);
+    assertEquals(List.of(), commandsIn("shared"));
+    run(alice, "get -r --trust-repositories " + repository + " trusted");
+    assertEquals(both, commandsIn("trusted"));
+
+    write(bob, "config", "[core]\nfsmonitor = command of bob\n");
+    run(bob, "put -f config " + repository + "/.git/config");
+    refused("sync laptop " + repository, RUNS_COMMANDS);
+    run(alice, "share remove " + repository + " user:bob");
+    refused("sync laptop " + repository, RUNS_COMMANDS);
+    assertFalse(Files.readString(alice.home().resolve("laptop/.git/config")).contains("bob"));
+  }
+
+  @Test
+  void getDownloadsAnotherUsersRepositoriesWithoutTheirCommands() throws IOException {
+    for (String repository : List.of("tree/plain/.git", "tree/hidden")) {
+      Commands.run("git", "init", "-q", "--bare", bob.home() + "/" + repository);
+    }
+    write(bob, "tree/hidden/config", "[core]\nfsmonitor = command\n");
+    run(bob, "put -r tree @");
+    run(alice, "get -r @/tree/plain plain");
+    refused("get -r @/tree tree", "hidden/config: not downloaded");
+    assertFalse(Files.exists(alice.home().resolve("tree/hidden/config")));
+    assertEquals(
+        Files.readString(bob.home().resolve("tree/plain/.git/config")),
+        Files.readString(alice.home().resolve("tree/plain/.git/config")));
   }
 
   @Test

@@ -544,27 +544,6 @@ class SharedFolderSyncTest {
   }
 
   @Test
-  void downloadedHooksAndRepositorySettingsGetOneWarning() throws IOException {
-    share(root, 7, 0);
-    bob.mkdir(".git", 0755);
-    bob.mkdir(".git/hooks", 0755);
-    bob.save(".git/hooks/pre-commit.sample", "sample", 0755);
-    converge();
-    assertFalse(alice.notices.toString().contains("sync ignore"), alice.notices.toString());
-    alice.notices.clear();
-    bob.move(".git/hooks/pre-commit.sample", ".git/hooks/pre-commit");
-    converge();
-    alice.assertWarned(".git/hooks/pre-commit");
-    alice.notices.clear();
-    bob.save(".git/config", "config", 0644);
-    bob.save(".git/hooks/pre-push", "hook", 0755);
-    converge();
-    assertEquals(1, alice.notices.size(), alice.notices.toString());
-    assertTrue(alice.notices.getFirst().endsWith("sync ignore DIR .git/config .git/hooks"));
-    assertFalse(bob.notices.toString().contains("sync ignore"), bob.notices.toString());
-  }
-
-  @Test
   void privateDirectoryThatMeetsAnOpenOneStaysPrivate() throws IOException {
     bob.client.files().createDirectory(root + "/private", 0777);
     bob.client.files().createDirectory(root + "/private/sub", 0777);

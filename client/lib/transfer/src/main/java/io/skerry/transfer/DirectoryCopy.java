@@ -74,6 +74,9 @@ final class DirectoryCopy extends EntryCopy {
       throw new IOException(root.source.path() + ": cannot be copied into itself");
     }
     isNew = existing.isEmpty();
+    if (isNew) {
+      screen(source, maxBytes -> Optional.empty());
+    }
     directory = existing;
     if (existing.isPresent() && isShared(existing.get())) {
       merge(existing.get());
@@ -188,6 +191,7 @@ final class DirectoryCopy extends EntryCopy {
         if (child.isEmpty()) {
           break;
         }
+        context.to.expect(target.child(child.get().name(), 0));
         tasks.add(() -> copy(child.get()));
       }
     } catch (IOException | UncheckedIOException e) {
@@ -221,7 +225,9 @@ final class DirectoryCopy extends EntryCopy {
       return;
     }
     Location location =
-        target.child(child.name(), directory.map(found -> found.id().inode()).orElse(0L));
+        directory
+            .map(found -> target.child(child.name(), found.id()))
+            .orElseGet(() -> target.child(child.name(), 0));
     if (filter.skips(path, entry.isDirectory())) {
       release();
     } else if (entry.isDirectory()) {

@@ -4,6 +4,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.TransferSettings.Flag;
+import io.skerry.transfer.repository.Download;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import java.io.IOException;
@@ -75,6 +76,19 @@ abstract class EntryCopy implements Runnable {
         throw e;
       }
       return Optional.empty(); // reported when the entry is created
+    }
+  }
+
+  /// Fails if the target's store refuses this version of the source.
+  final void screen(Entry version, Download.Reader content) throws IOException {
+    Download.Kind kind = version.isRegular() ? Download.Kind.FILE : Download.Kind.LINK;
+    if (!has(Flag.TRUST_REPOSITORIES)) {
+      context.to.screen(
+          target,
+          new Download(
+              version.isDirectory() ? Download.Kind.DIRECTORY : kind,
+              content,
+              () -> context.from.isOwnWork(version)));
     }
   }
 

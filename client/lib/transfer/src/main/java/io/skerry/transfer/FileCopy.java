@@ -91,6 +91,7 @@ final class FileCopy extends EntryCopy {
         throw new FileAlreadyExistsException(target.path());
       }
     }
+    screen(source, maxBytes -> Optional.empty()); // The first name may have other content by now.
     if (has(Flag.DRY_RUN)) {
       reportCopied();
       finish();
@@ -149,7 +150,25 @@ final class FileCopy extends EntryCopy {
             stored.equals(time.minusNanos(time.getLong(ChronoField.NANO_OF_SECOND) % nanos)));
   }
 
+  private static Optional<byte[]> read(Content content, int maxBytes) throws IOException {
+    long size = content.entry().size();
+    if (size > maxBytes) {
+      return Optional.empty();
+    }
+    byte[] bytes = new byte[(int) size];
+    return content.read(0, bytes, bytes.length) == size ? Optional.of(bytes) : Optional.empty();
+  }
+
   private void copy() throws IOException {
+    if (has(Flag.DRY_RUN) || !source.isRegular()) {
+      screen(
+          source,
+          maxBytes -> {
+            try (Content content = source.open()) {
+              return read(content, maxBytes);
+            }
+          });
+    }
     if (has(Flag.DRY_RUN)) {
       context.listener.advanced(source.isRegular() ? source.size() : 0, true);
       reportCopied();
@@ -186,6 +205,7 @@ final class FileCopy extends EntryCopy {
   private Step copyData(Content.Opening opening) throws IOException {
     try (Content content = opening.open()) {
       Entry opened = content.entry();
+      screen(opened, maxBytes -> read(content, maxBytes));
       context.listener.discovered(opened.size());
       Optional<ByteBuffer> data =
           shared.isPresent() ? Optional.empty() : context.contents.readSmall(content);

@@ -3,6 +3,7 @@ package io.skerry.cli.transfer;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Downloads files from a cluster.
@@ -22,6 +23,12 @@ import picocli.CommandLine.Parameters;
       "  skerry get -r --site b --stats /demo/photos copy"
     })
 public final class GetCommand extends TransferCommand {
+  @Option(
+      names = "--trust-repositories",
+      description =
+          "Also download Git and Mercurial hooks and settings that other users may have written."
+              + " They can run commands as you.")
+  private boolean trustRepositories;
 
   @Parameters(
       paramLabel = "SOURCE... [TARGET]",
@@ -34,6 +41,7 @@ public final class GetCommand extends TransferCommand {
 
   @Override
   public Integer call() throws IOException {
+    options.trustRepositories = trustRepositories;
     boolean hasTarget =
         paths.size() > 1 || options.targetDirectory.isPresent() || options.noTargetDirectory;
     return transfer(

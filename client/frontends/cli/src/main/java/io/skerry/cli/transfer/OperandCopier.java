@@ -186,7 +186,7 @@ final class OperandCopier {
     }
     return operand.meansContents()
         ? Location.of(to.realPath(target.path()))
-        : location.child(operand.name(), directory.get().id().inode());
+        : location.child(operand.name(), directory.get().id());
   }
 
   private Location fileLocation(Operand operand) throws IOException {

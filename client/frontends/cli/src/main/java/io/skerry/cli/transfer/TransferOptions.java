@@ -117,6 +117,9 @@ final class TransferOptions {
   /// The value of put's `--if-version`.
   Optional<String> ifVersion = Optional.empty();
 
+  /// Set by the option of `get`.
+  boolean trustRepositories;
+
   /// @throws CommandException if an option contradicts the replacement of one file's data
   void setIfVersion(String id) {
     if (recursive || noClobber || resume || owners || !excludes.isEmpty() || !includes.isEmpty()) {
@@ -152,6 +155,7 @@ final class TransferOptions {
             case NO_ACLS -> false;
             case CLONE -> clone;
             case ITEMIZE -> verbose;
+            case TRUST_REPOSITORIES -> trustRepositories;
             case DRY_RUN -> dryRun;
           };
       if (set) {

@@ -179,6 +179,8 @@ record FolderState(Path folder, ProcessEnvironment user) {
         state.resolve(LOCATION), folder.toRealPath().toString(), FileProtection.PRIVATE);
     String id = String.valueOf(state.getFileName());
     if (!id().equals(Optional.of(id))) {
+      // In a working tree, Git would otherwise commit the marker, and revert it with a checkout.
+      DurableFiles.replace(marker().resolve(".gitignore"), "*\n", FileProtection.PRIVATE);
       DurableFiles.replace(folder.resolve(TrustStore.FOLDER_ID), id, FileProtection.PRIVATE);
     }
   }

@@ -247,7 +247,8 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       listener.notice("the sync state was damaged");
     }
     Endpoint remote = cluster == null ? new OfflineEndpoint() : cluster;
-    return new SyncPair(local, remote, state, settings.options(), listener);
+    return new SyncPair(
+        local, remote, state, settings.options().withDisk(folder, home.user()), listener);
   }
 
   private SyncPair openReadOnly() throws IOException {
@@ -259,7 +260,8 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
             ? copyState(directory.orElseThrow(this::lostState))
             : SyncState.inMemory();
     resources.push(state);
-    return new SyncPair(local, remote, state, settings.options(), listener);
+    return new SyncPair(
+        local, remote, state, settings.options().withDisk(folder, home.user()), listener);
   }
 
   /// SQLite writes to a database's directory even to read it.

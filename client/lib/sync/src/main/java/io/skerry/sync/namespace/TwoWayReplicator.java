@@ -75,7 +75,8 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
             options.bytesPerSecond(),
             options.secondName(),
             options.firstName(),
-            true);
+            true,
+            Optional.empty());
     pair = new SyncPair(local, remote, state, everything, listener);
   }
 

@@ -64,7 +64,8 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
             settings.bytesPerSecond(),
             device,
             "cluster",
-            true);
+            true,
+            Optional.empty());
     state = directory.openState(store);
     pair = new SyncPair(local, remote.endpoint(), state, options, this);
     loop = new SyncLoop(this, Optional.empty(), new SyncLoop.Observer() {});

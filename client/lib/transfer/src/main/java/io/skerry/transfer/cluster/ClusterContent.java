@@ -37,6 +37,10 @@ final class ClusterContent implements Content {
 
   @Override
   public int read(long position, byte[] buffer, int length) throws IOException {
+    if (stream != null && position < streamPosition) {
+      stream.close();
+      stream = null;
+    }
     if (stream == null) {
       stream = reader.stream(position);
     } else {

@@ -306,6 +306,11 @@ public final class ClusterStore implements Store {
     return entry.uid() == caller().uid();
   }
 
+  @Override
+  public boolean isOwnWork(Entry entry) throws IOException {
+    return new Authorship(files, caller().uid()).isOwn(((ClusterEntry) entry).status());
+  }
+
   private synchronized UserAccount caller() throws SkerryException {
     if (caller.isEmpty()) {
       caller = Optional.of(client.cluster().whoAmI());

@@ -36,6 +36,7 @@ public final class Libc {
   public static final int ENOTSUP = 95;
   public static final int EDQUOT = 122;
   public static final int O_NONBLOCK = 04000;
+  public static final int O_NOFOLLOW = Platform.isARM() || Platform.isPPC() ? 0100000 : 0400000;
   public static final int O_CLOEXEC = 02000000;
 
   static {

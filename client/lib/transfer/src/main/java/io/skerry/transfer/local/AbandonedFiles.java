@@ -38,13 +38,15 @@ final class AbandonedFiles {
 
   /// Deletes the earlier attempts at a target, except one that can be resumed, which is renamed.
   ///
+  /// @param parent the directory of the target
   /// @param fresh the name of the new attempt
   /// @return the name to use in the target's directory; the file exists if its length is not 0
-  PartialName claim(Path target, PartialName fresh, boolean resume) {
+  PartialName claim(DirectoryHandle parent, Path target, PartialName fresh, boolean resume) {
     PartialName result = fresh;
     for (Path directory : List.of(Objects.requireNonNull(target.getParent()), cache)) {
-      for (PartialName name : list(directory)) {
-        Path file = directory.resolve(name.text());
+      Path opened = directory.equals(target.getParent()) ? parent.path() : cache;
+      for (PartialName name : list(directory, opened)) {
+        Path file = opened.resolve(name.text());
         try {
           if (!name.target().equals(fresh.target()) || !isAbandoned(file)) {
             continue;
@@ -56,7 +58,7 @@ final class AbandonedFiles {
               && name.length() > 0
               && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             PartialName resumed = fresh.withCheckpoint(name.length(), name.checksum());
-            Files.move(file, target.resolveSibling(resumed.text()), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(file, parent.path().resolve(resumed.text()), StandardCopyOption.ATOMIC_MOVE);
             result = resumed;
           } else if (sameContent || !directory.equals(cache)) {
             Files.delete(file);
@@ -98,11 +100,11 @@ final class AbandonedFiles {
     }
   }
 
-  private synchronized List<PartialName> list(Path directory) {
+  private synchronized List<PartialName> list(Path directory, Path opened) {
     if (listed.size() > REMEMBERED_DIRECTORIES) {
       listed.remove(listed.keySet().iterator().next());
     }
-    return listed.computeIfAbsent(directory, this::read);
+    return listed.computeIfAbsent(directory, key -> read(opened));
   }
 
   private List<PartialName> read(Path directory) {

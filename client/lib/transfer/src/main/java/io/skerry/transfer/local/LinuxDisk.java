@@ -26,11 +26,15 @@ import java.util.TreeMap;
 /// The operations of [DiskBackend#LINUX].
 final class LinuxDisk implements LocalDisk {
   private static final int RENAME_NOREPLACE = 1;
+  private static final int O_PATH = 010000000;
   private static final int STATX_BYTES = 256;
   private static final int STATX_ALL = 0xfff;
   private static final int PATH_MAX = 4096;
   private static final int MAX_XATTR_BYTES = 64 * 1024;
   private static final long UTIME_OMIT = (1L << 30) - 2;
+
+  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+  private static final boolean HAS_PROC = Files.isDirectory(DESCRIPTORS);
 
   // The field offsets of `struct statx`, which are the same on all architectures.
   private static final int NLINK = 16;
@@ -94,6 +98,16 @@ final class LinuxDisk implements LocalDisk {
             time(statx, CTIME),
             time(statx, BTIME),
             statx.getLong(BLOCKS) * 512 < statx.getLong(SIZE)));
+  }
+
+  @Override
+  public DirectoryHandle openDirectory(Path path) throws IOException {
+    if (!HAS_PROC) {
+      return new DirectoryHandle(path, () -> {});
+    }
+    int number = (int) Libc.check(Libc.open(bytes(path), O_PATH | Libc.O_CLOEXEC), path.toString());
+    return new DirectoryHandle(
+        DESCRIPTORS.resolve(Integer.toString(number)), () -> Libc.close(number));
   }
 
   private static Instant time(ByteBuffer statx, int field) {

@@ -70,7 +70,7 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
   }
 
   private void reportMode(int wanted, FileStat result, Optional<String> refusal) {
-    if (result.isUnix() && !new LocalEntry(disk, path, result).hasMode()) {
+    if (result.isUnix() && !new LocalEntry(disk, path, result, Optional.empty()).hasMode()) {
       losses.reportUnsupported(
           "the target disk stores no permissions; its mount options decide who can read the files");
     } else {

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// Reads a local file and locates its holes.
 final class LocalContent implements Content {
-  private static final int O_NONBLOCK_CLOEXEC = 04000 | 02000000;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
@@ -24,11 +24,15 @@ final class LocalContent implements Content {
   /// A second descriptor, because a channel cannot seek to holes; negative if there are none.
   private int descriptor;
 
-  LocalContent(LocalEntry entry) throws IOException {
+  /// @param path leads to the entry during this call
+  LocalContent(LocalEntry entry, Path path) throws IOException {
     this.entry = entry;
-    channel = FileChannel.open(entry.file(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     descriptor =
-        entry.status().mayHaveHoles() ? Libc.open(cString(entry.path()), O_NONBLOCK_CLOEXEC) : -1;
+        entry.status().mayHaveHoles()
+            ? Libc.open(
+                cString(path.toString()), Libc.O_NONBLOCK | Libc.O_CLOEXEC | Libc.O_NOFOLLOW)
+            : -1;
   }
 
   @Override

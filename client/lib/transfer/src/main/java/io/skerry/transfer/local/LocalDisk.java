@@ -23,6 +23,9 @@ interface LocalDisk {
 
   Optional<FileStat> find(Path path, boolean follow) throws IOException;
 
+  /// Opens whatever directory a path leads to, following links.
+  DirectoryHandle openDirectory(Path path) throws IOException;
+
   /// Returns empty if the text is not valid UTF-8.
   Optional<String> readLink(Path path) throws IOException;
 

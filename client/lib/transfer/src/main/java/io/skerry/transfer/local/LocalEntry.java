@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.disk.DiskBackend;
@@ -60,12 +61,27 @@ final class LocalEntry implements Entry {
   private final Path file;
   private final FileStat status;
   private final FileType type;
+  private final FileId id;
 
-  LocalEntry(LocalDisk disk, Path file, FileStat status) {
+  /// The directory in which the entry was found, if the user has not typed its path.
+  private final Optional<FileId> parent;
+
+  LocalEntry(LocalDisk disk, Path file, FileStat status, Optional<FileId> parent) {
+    this.parent = parent;
     this.disk = disk;
     this.file = file;
     this.status = status;
     this.type = typeOf(status.mode() & FileStat.TYPE);
+    this.id =
+        new FileId(
+            Long.toHexString(status.device()), status.isUnix() ? status.inode() : hashOfPath());
+  }
+
+  /// Without inodes, the path stands for the file. That of a directory reveals a new junction.
+  private long hashOfPath() {
+    Path path = isDirectory() ? ProtectedPaths.realPath(file) : file;
+    return UUID.nameUUIDFromBytes(LocalStore.textOf(path).getBytes(UTF_8))
+        .getLeastSignificantBits();
   }
 
   private static FileType typeOf(int bits) {
@@ -77,22 +93,34 @@ final class LocalEntry implements Entry {
     return FileType.SOCKET; // an anonymous inode, such as an eventfd
   }
 
-  static LocalEntry of(LocalDisk disk, Path file) throws IOException {
-    return find(disk, file, /* follow= */ false)
+  static LocalEntry of(LocalDisk disk, Path file, Optional<FileId> parent) throws IOException {
+    return find(disk, file, parent)
         .orElseThrow(() -> new NoSuchFileException(LocalStore.textOf(file)));
   }
 
+  static LocalEntry of(LocalDisk disk, Path file) throws IOException {
+    return of(disk, file, Optional.empty());
+  }
+
+  static Optional<LocalEntry> find(LocalDisk disk, Path file, Optional<FileId> parent)
+      throws IOException {
+    return DirectoryHandle.at(disk, file, parent, path -> disk.find(path, /* follow= */ false))
+        .map(status -> new LocalEntry(disk, file, status, parent));
+  }
+
   static Optional<LocalEntry> find(LocalDisk disk, Path file, boolean follow) throws IOException {
-    return disk.find(file, follow).map(status -> new LocalEntry(disk, file, status));
+    return disk.find(file, follow)
+        .map(status -> new LocalEntry(disk, file, status, Optional.empty()));
   }
 
   /// Returns the current state of the entry at this path.
   LocalEntry reread() throws IOException {
-    return of(disk, file);
+    return of(disk, file, parent);
   }
 
-  Path file() {
-    return file;
+  /// Runs an operation on this name in the directory in which it was found.
+  <T> T access(DirectoryHandle.Call<T> call) throws IOException {
+    return DirectoryHandle.at(disk, file, parent, call);
   }
 
   FileStat status() {
@@ -109,14 +137,9 @@ final class LocalEntry implements Entry {
     return type;
   }
 
-  /// Without inodes, the path stands for the file.
   @Override
   public FileId id() {
-    return new FileId(
-        Long.toHexString(status.device()),
-        status.isUnix()
-            ? status.inode()
-            : UUID.nameUUIDFromBytes(path().getBytes(UTF_8)).getLeastSignificantBits());
+    return id;
   }
 
   @Override
@@ -171,7 +194,7 @@ final class LocalEntry implements Entry {
 
   @Override
   public String linkTarget() throws IOException {
-    return disk.readLink(file)
+    return access(disk::readLink)
         .orElseThrow(() -> new FileSystemException(path(), null, "link target is not valid UTF-8"));
   }
 
@@ -183,7 +206,10 @@ final class LocalEntry implements Entry {
     if (isSpecial() && !status.isUnix()) {
       throw new FileSystemException(path(), null, "cannot copy a junction or other reparse point");
     }
-    Map<String, byte[]> xattrs = disk.readXattrs(file, status, omitted);
+    Map<String, byte[]> xattrs =
+        access(at ->
+            disk.readXattrs(
+                at, status, text -> omitted.report(text.replace(at + ": ", file + ": "))));
     List<AclEntry> acl = decodeAcl(xattrs.remove(PosixAcl.ACCESS));
     List<AclEntry> defaults = decodeAcl(xattrs.remove(PosixAcl.DEFAULT));
     return new EntryAttributes(
@@ -208,15 +234,21 @@ final class LocalEntry implements Entry {
 
   @Override
   public Content open() throws IOException {
-    return new LocalContent(this);
+    return access(at -> new LocalContent(this, at));
   }
 
   @Override
   @SuppressWarnings("StreamResourceLeak") // closed with the listing
   public Listing list() throws IOException {
-    DirectoryStream<Path> stream =
-        Files.newDirectoryStream(
-            file, it -> !disk.backend().ignoredNames().contains(String.valueOf(it.getFileName())));
+    DirectoryStream<Path> stream;
+    try (DirectoryHandle directory = DirectoryHandle.open(disk, file, id)) {
+      stream =
+          Files.newDirectoryStream(
+              directory.path(),
+              it -> !disk.backend().ignoredNames().contains(String.valueOf(it.getFileName())));
+    } catch (FileSystemException e) {
+      throw LocalStore.withPath(path(), e);
+    }
     Iterator<Path> children = stream.iterator();
     return new Listing() {
       @Override
@@ -235,7 +267,8 @@ final class LocalEntry implements Entry {
     };
   }
 
-  private Child child(Path entry) {
+  private Child child(Path listed) {
+    Path entry = file.resolve(listed.getFileName());
     String name = String.valueOf(entry.getFileName());
     return new Child(
         FileNames.isComposed(name) ? name : composed(entry, name),
@@ -243,7 +276,7 @@ final class LocalEntry implements Entry {
           if (!PortableFiles.isDecodable(entry)) {
             throw new FileSystemException(entry.toString(), null, "file name is not valid UTF-8");
           }
-          return of(disk, disk.path(LocalStore.textOf(entry)));
+          return of(disk, disk.path(LocalStore.textOf(entry)), Optional.of(id));
         });
   }
 

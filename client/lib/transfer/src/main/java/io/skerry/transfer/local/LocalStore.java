@@ -9,9 +9,12 @@ import io.skerry.transfer.disk.DiskBackend;
 import io.skerry.transfer.disk.FileNames;
 import io.skerry.transfer.disk.FileStat;
 import io.skerry.transfer.disk.PathDirectory;
+import io.skerry.transfer.repository.Download;
+import io.skerry.transfer.repository.RepositoryGuard;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.FileId;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.PendingFile;
@@ -22,6 +25,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +49,7 @@ public final class LocalStore implements Store, Closeable {
 
   private final LocalDisk disk;
   private final ProtectedPaths protectedPaths;
+  private final RepositoryGuard repositories;
   private final AbandonedFiles abandoned;
   private final boolean keepBesideTarget;
   private final Set<PartialFile> unfinished = ConcurrentHashMap.newKeySet();
@@ -68,6 +73,7 @@ public final class LocalStore implements Store, Closeable {
   public LocalStore(Path cache, boolean keepBesideTarget, ProcessEnvironment user)
       throws IOException {
     this.protectedPaths = ProtectedPaths.of(user);
+    this.repositories = new RepositoryGuard(user);
     this.disk =
         DiskBackend.select(cache, user) == DiskBackend.LINUX
             ? new LinuxDisk()
@@ -105,7 +111,7 @@ public final class LocalStore implements Store, Closeable {
   @Override
   public Optional<Entry> find(Location location) throws IOException {
     Path path = disk.path(location.path());
-    Optional<LocalEntry> found = LocalEntry.find(disk, path, /* follow= */ false);
+    Optional<LocalEntry> found = LocalEntry.find(disk, path, DirectoryHandle.parentOf(location));
     if (found.isPresent() && location.parentInode() != 0) { // The user has not typed this name.
       requireExact(path);
     }
@@ -144,6 +150,25 @@ public final class LocalStore implements Store, Closeable {
           target.path(), null, "reserved for Skerry's own files; download to another directory");
     }
     return !isSyncMarker(target.path()) && PartialName.parse(path).isEmpty();
+  }
+
+  @Override
+  public void expect(Location target) {
+    try {
+      repositories.expect(disk.path(target.path()));
+    } catch (IOException | InvalidPathException e) {
+      // The copy reports a name that cannot be stored.
+    }
+  }
+
+  @Override
+  public void screen(Location target, Download entry) throws IOException {
+    if (!repositories.admits(disk.path(target.path()), entry)) {
+      throw new FileSystemException(
+          target.path(),
+          null,
+          RepositoryGuard.REASON + "; check it, and then use --trust-repositories");
+    }
   }
 
   /// In a folder that release 0.1.0 has synchronized, the marker also holds deleted files.
@@ -189,19 +214,23 @@ public final class LocalStore implements Store, Closeable {
       }
     }
     Path target = disk.path(creation.target().path());
-    if (creation.body() instanceof Creation.Directory) {
-      disk.makeDirectory(target);
-      return LocalEntry.of(disk, target);
+    Optional<FileId> parent = DirectoryHandle.parentOf(creation.target());
+    try (DirectoryHandle directory = DirectoryHandle.ofParent(disk, target, parent)) {
+      if (creation.body() instanceof Creation.Directory) {
+        disk.makeDirectory(directory.resolve(target));
+      } else {
+        PartialName name = abandoned.claim(directory, target, PartialName.of(target, ""), false);
+        Path temporary = directory.path().resolve(name.text());
+        try {
+          createNode(temporary, creation, losses);
+          rename(temporary, directory, target, creation.replace());
+        } finally {
+          Files.deleteIfExists(temporary);
+        }
+      }
+      FileStat status = LocalEntry.of(disk, directory.resolve(target)).status();
+      return new LocalEntry(disk, target, status, parent);
     }
-    Path temporary =
-        target.resolveSibling(abandoned.claim(target, PartialName.of(target, ""), false).text());
-    try {
-      createNode(temporary, creation, losses);
-      rename(temporary, target, creation.replace());
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
-    return LocalEntry.of(disk, target);
   }
 
   private void createNode(Path path, Creation creation, Losses losses) throws IOException {
@@ -221,15 +250,15 @@ public final class LocalStore implements Store, Closeable {
     }
   }
 
-  void rename(Path from, Path to, boolean replace) throws IOException {
+  void rename(Path from, DirectoryHandle directory, Path to, boolean replace) throws IOException {
     try {
-      disk.rename(from, to, /* replace= */ false);
+      disk.rename(from, directory.resolve(to), /* replace= */ false);
     } catch (FileAlreadyExistsException e) {
       requireExact(to);
       if (!replace) {
         throw e;
       }
-      disk.rename(from, to, /* replace= */ true);
+      disk.rename(from, directory.resolve(to), /* replace= */ true);
     }
   }
 
@@ -238,8 +267,15 @@ public final class LocalStore implements Store, Closeable {
     for (Update update : updates) {
       String path = update.entry().path();
       try {
-        new LocalAttributes(disk, disk.path(path), path, losses)
-            .apply(update.entry().type(), update.attributes());
+        LocalEntry entry = (LocalEntry) update.entry();
+        var unused =
+            entry.access(at -> {
+              if (LocalEntry.of(disk, at).type() != entry.type()) {
+                throw new NoSuchFileException(path);
+              }
+              return new LocalAttributes(disk, at, path, losses)
+                  .apply(entry.type(), update.attributes());
+            });
       } catch (IOException e) {
         losses.report(path + ": cannot preserve attributes: no longer accessible");
       }
@@ -252,10 +288,17 @@ public final class LocalStore implements Store, Closeable {
     closing.readLock().lock();
     try {
       requireOpen();
-      PartialName name = abandoned.claim(target, PartialName.of(target, tag), resume);
-      PartialFile file = new PartialFile(this, target, name, !tag.isEmpty());
-      unfinished.add(file);
-      return file;
+      DirectoryHandle directory =
+          DirectoryHandle.ofParent(disk, target, DirectoryHandle.parentOf(location));
+      try {
+        PartialName name = abandoned.claim(directory, target, PartialName.of(target, tag), resume);
+        PartialFile file = new PartialFile(this, location, directory, name, !tag.isEmpty());
+        unfinished.add(file);
+        return file;
+      } catch (IOException | RuntimeException e) {
+        directory.close();
+        throw e;
+      }
     } catch (IOException e) {
       throw withPath(location.path(), e);
     } finally {

@@ -5,6 +5,8 @@ import io.skerry.proto.types.FileType;
 import io.skerry.transfer.disk.FileStat;
 import io.skerry.transfer.disk.PortableFiles;
 import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.FileId;
+import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.PendingFile;
 import java.io.IOException;
@@ -31,17 +33,26 @@ final class PartialFile implements PendingFile {
 
   private final LocalStore store;
   private final Path target;
-
+  private final Optional<FileId> parent;
+  private final DirectoryHandle directory;
   private final FileChannel channel;
   private PartialName name;
   private long position;
   private boolean finished;
   private final Optional<PrefixChecksum> checksum;
 
-  PartialFile(LocalStore store, Path target, PartialName name, boolean resumable)
+  /// @param directory that of the target; closed together with this file
+  PartialFile(
+      LocalStore store,
+      Location target,
+      DirectoryHandle directory,
+      PartialName name,
+      boolean resumable)
       throws IOException {
     this.store = store;
-    this.target = target;
+    this.target = store.disk().path(target.path());
+    this.parent = DirectoryHandle.parentOf(target);
+    this.directory = directory;
     this.name = name;
     checksum = resumable ? Optional.of(verifiedPrefix()) : Optional.empty();
     position = checksum.map(PrefixChecksum::length).orElse(0L);
@@ -51,7 +62,7 @@ final class PartialFile implements PendingFile {
         FileChannel.open(
             path(),
             Set.of(creation, StandardOpenOption.WRITE),
-            PortableFiles.creationMode(target, 0600));
+            PortableFiles.creationMode(this.target, 0600));
     try {
       channel.truncate(position);
     } catch (IOException e) {
@@ -71,7 +82,7 @@ final class PartialFile implements PendingFile {
   }
 
   private Path path() {
-    return target.resolveSibling(name.text());
+    return directory.path().resolve(name.text());
   }
 
   private PrefixChecksum verifiedPrefix() throws IOException {
@@ -107,7 +118,7 @@ final class PartialFile implements PendingFile {
 
   private void checkpoint(PrefixChecksum written) throws IOException {
     PartialName next = name.withCheckpoint(written.length(), written.value());
-    PortableFiles.rename(path(), target.resolveSibling(next.text()));
+    PortableFiles.rename(path(), directory.path().resolve(next.text()));
     name = next;
   }
 
@@ -137,9 +148,9 @@ final class PartialFile implements PendingFile {
       FileStat status =
           new LocalAttributes(store.disk(), path(), target.toString(), losses)
               .apply(FileType.REGULAR, attributes);
-      store.rename(path(), target, replace);
+      store.rename(path(), directory, target, replace);
       finish();
-      return new LocalEntry(store.disk(), target, status);
+      return new LocalEntry(store.disk(), target, status, parent);
     } catch (IOException e) {
       throw LocalStore.withPath(target.toString(), e);
     }
@@ -174,6 +185,7 @@ final class PartialFile implements PendingFile {
     finished = true;
     store.forget(this);
     OPEN.remove(name.attempt());
+    directory.close();
     channel.close();
   }
 }

@@ -68,6 +68,12 @@ record PortableDisk(FileSystem files) implements LocalDisk {
     }
   }
 
+  /// Java has no such handle, so the path is only checked before it is used.
+  @Override
+  public DirectoryHandle openDirectory(Path path) {
+    return new DirectoryHandle(path, () -> {});
+  }
+
   @Override
   public Optional<String> readLink(Path path) throws IOException {
     return PortableFiles.readLink(path);

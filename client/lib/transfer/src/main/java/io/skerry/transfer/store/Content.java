@@ -3,7 +3,8 @@ package io.skerry.transfer.store;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// A regular file, open for reading at increasing offsets. Offsets are in bytes. Not thread-safe.
+/// A regular file, open for reading. Increasing offsets are fastest. Offsets are in bytes. Not
+/// thread-safe.
 public interface Content extends Closeable {
   /// Returns the file as it was when opened, which may be later than its lookup.
   Entry entry();

@@ -4,8 +4,14 @@ package io.skerry.transfer.store;
 ///
 /// @param path absolute path
 /// @param parentInode the inode that the parent directory is expected to have, or 0 for any. A
-///   cluster checks it, so that replacing an ancestor with a link cannot redirect a transfer.
-public record Location(String path, long parentInode) {
+///   store checks it, so that replacing an ancestor with a link cannot redirect a transfer.
+/// @param parentVolume the [FileId#volume] of that inode; empty for any
+public record Location(String path, long parentInode, String parentVolume) {
+  /// Creates a location whose parent may be on any volume.
+  public Location(String path, long parentInode) {
+    this(path, parentInode, "");
+  }
+
   /// Returns the location of an absolute path, with any parent.
   public static Location of(String path) {
     return new Location(path, 0);
@@ -16,6 +22,11 @@ public record Location(String path, long parentInode) {
   /// @param inode this directory's inode, or 0 if unknown
   public Location child(String name, long inode) {
     return new Location(path.endsWith("/") ? path + name : path + '/' + name, inode);
+  }
+
+  /// Returns the location of a name in this directory, which must have the given ID.
+  public Location child(String name, FileId directory) {
+    return new Location(child(name, 0).path(), directory.inode(), directory.volume());
   }
 
   /// Returns the path of the parent directory. The root is its own parent.

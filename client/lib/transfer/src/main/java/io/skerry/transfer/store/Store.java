@@ -2,6 +2,7 @@ package io.skerry.transfer.store;
 
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.TreeClone;
+import io.skerry.transfer.repository.Download;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,19 @@ public interface Store {
   ///
   /// @throws IOException if the attempt is an error
   default boolean admits(Location target, boolean directory) throws IOException {
+    return true;
+  }
+
+  /// Announces that an entry will be passed to [#screen], like its siblings.
+  default void expect(Location target) {}
+
+  /// Refuses an entry with which another user could run commands as this store's user.
+  ///
+  /// @throws IOException if the entry must not be stored
+  default void screen(Location target, Download entry) throws IOException {}
+
+  /// Returns whether nobody but the caller can have written an entry of this store.
+  default boolean isOwnWork(Entry entry) throws IOException {
     return true;
   }
 

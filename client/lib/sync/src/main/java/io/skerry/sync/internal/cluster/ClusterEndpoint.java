@@ -25,6 +25,7 @@ import io.skerry.sync.internal.endpoint.Sources;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Modes;
+import io.skerry.transfer.cluster.Authorship;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -441,6 +442,16 @@ public final class ClusterEndpoint implements Endpoint {
     return known == null || expected.size() < 2
         ? this::openLatest
         : new ClusterSources(known, expected);
+  }
+
+  @Override
+  public boolean isOwnWork(String path, Entry expected) throws IOException {
+    ClusterTree tree = tree();
+    try {
+      return new Authorship(tree.files(), tree.user().uid()).isOwn(tree.require(path, expected));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
   }
 
   @Override

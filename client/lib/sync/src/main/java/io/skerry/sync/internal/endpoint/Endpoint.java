@@ -121,6 +121,11 @@ public interface Endpoint extends Closeable {
     return permissions(path);
   }
 
+  /// Returns whether nobody but the user can have written an entry that was observed.
+  default boolean isOwnWork(String path, Entry expected) throws IOException {
+    return false;
+  }
+
   /// Returns the permission bits that the user's new files lack by default.
   default int umask() {
     return 022;

@@ -1,97 +1,124 @@
 package io.skerry.sync.internal.engine;
 
-import io.skerry.proto.types.ShellCommand;
 import io.skerry.sync.Side;
-import io.skerry.sync.internal.endpoint.Attributes;
-import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.EntryException;
+import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Move;
-import io.skerry.sync.internal.plan.RepositoryLayout;
 import io.skerry.sync.internal.plan.Step;
+import io.skerry.transfer.repository.Download;
+import io.skerry.transfer.repository.RepositoryGuard;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Warns once per pass about downloads of repository settings and hooks that others can write.
+/// Applies a [RepositoryGuard] to the changes of a local folder. An instance serves one plan.
 final class CommandFiles {
-  private static final int WRITE_BY_OTHERS = 022;
+  private static final int EXECUTE = 0111;
 
   private final PairContext pair;
-  private String first = "";
+  private final Path root;
+  private final RepositoryGuard guard;
 
-  CommandFiles(PairContext pair) {
+  private CommandFiles(PairContext pair, SyncOptions.Disk disk) {
     this.pair = pair;
+    this.root = disk.root();
+    this.guard = new RepositoryGuard(disk.user());
   }
 
-  void beforeSteps(List<Step> steps) throws IOException {
+  private static Optional<CommandFiles> of(PairContext pair) {
+    return pair.options().disk().map(disk -> new CommandFiles(pair, disk));
+  }
+
+  /// Reports the refused downloads, and returns the other steps.
+  static List<Step> filter(PairContext pair, PassTracker tracker, List<Step> steps)
+      throws IOException {
+    Optional<CommandFiles> files = of(pair);
+    return files.isPresent() ? files.get().filter(tracker, steps) : steps;
+  }
+
+  /// Returns the renames that must be repeated as copies, because they could turn a file that was
+  /// downloaded earlier into a hook.
+  static List<Move> refused(PairContext pair, List<Move> moves) {
+    return of(pair).map(files -> moves.stream().filter(files::refuses).toList()).orElse(List.of());
+  }
+
+  private boolean refuses(Move move) {
+    return move.target() == Side.LOCAL
+        && !move.isDone()
+        && targets(move.to().path()).stream().anyMatch(guard::refusesRename);
+  }
+
+  private List<Step> filter(PassTracker tracker, List<Step> steps) throws IOException {
+    steps.stream()
+        .filter(CommandFiles::downloads)
+        .forEach(step -> targets(step.path()).forEach(guard::expect));
+    List<Step> admitted = new ArrayList<>();
     for (Step step : steps) {
-      if (step.target() == Side.LOCAL
-          && (step.kind() == Step.Kind.COPY
-              || step.kind() == Step.Kind.CONFLICT
-              || step.kind() == Step.Kind.MERGE)) {
-        check(step.path());
+      try {
+        admitted.add(downloads(step) && !tracker.isBlocked(step.path()) ? check(step) : step);
+      } catch (IOException e) {
+        tracker.fail(step.item(), e);
       }
     }
+    return admitted;
   }
 
-  /// A rename can turn a file that was downloaded earlier into a hook.
-  void beforeMoves(List<Move> moves) throws IOException {
-    for (Move move : moves) {
-      if (move.target() == Side.LOCAL) {
-        checkTree(move.from().path(), move.to().path());
+  private static boolean downloads(Step step) {
+    return step.target() == Side.LOCAL
+        && switch (step.kind()) {
+          case COPY, MAKE_DIRECTORY, CONFLICT, MERGE -> true;
+          // Git skips a hook that is not executable.
+          case ATTRIBUTES ->
+              step.source().isFile()
+                  && (step.attributes().mode() & ~step.expected().attributes().mode() & EXECUTE)
+                      != 0;
+          default -> false;
+        };
+  }
+
+  private Step check(Step step) throws IOException {
+    Entry source = step.source();
+    Download.Kind kind = source.isFile() ? Download.Kind.FILE : Download.Kind.LINK;
+    Download download =
+        new Download(
+            source.isDirectory() ? Download.Kind.DIRECTORY : kind,
+            maxBytes ->
+                source.size() > maxBytes
+                    ? Optional.empty()
+                    : Optional.of(ContentHasher.readAll(pair.remote(), step.path(), source)),
+            () -> pair.remote().isOwnWork(step.path(), source));
+    for (Path target : targets(step.path())) {
+      if (!guard.admits(target, download)) {
+        throw new EntryException(
+            step.path(),
+            RepositoryGuard.REASON
+                + "; check it and fetch it with skerry get -f --trust-repositories, or exclude it"
+                + " with skerry sync ignore");
       }
     }
+    // Merging can move a harmless line into a section where it names a command.
+    return step.kind() == Step.Kind.MERGE && guard.refusesRename(resolve(step.path()))
+        ? new Step(Step.Kind.CONFLICT, step.target(), step.item())
+        : step;
   }
 
-  private void checkTree(String from, String to) throws IOException {
-    if (!RepositoryLayout.definesCommands(from)) {
-      check(to);
-    }
-    for (String child : pair.state().children(from).keySet()) {
-      checkTree(child, TreePath.child(to, TreePath.name(child)));
-    }
+  /// Resolving a conflict can give a conflict copy the name of its original.
+  private List<Path> targets(String path) {
+    String original = ConflictName.originalOfEachName(path);
+    return original.equals(path)
+        ? List.of(resolve(path))
+        : List.of(resolve(path), resolve(original));
   }
 
-  private void check(String path) throws IOException {
-    // A side that does not hash is a cluster, where nobody runs Git on behalf of the user.
-    if (first.isEmpty()
-        && pair.local().isHashing()
-        && RepositoryLayout.definesCommands(path)
-        && isWritableByOthers(path)) {
-      first = path;
-    }
-  }
-
-  private boolean isWritableByOthers(String path) throws IOException {
-    Optional<Attributes> found;
+  private Path resolve(String path) {
     try {
-      found = pair.remote().permissions(path);
-    } catch (IOException e) {
-      pair.describe(path, e);
-      return true;
+      return root.resolve(path);
+    } catch (InvalidPathException e) {
+      return root.resolve(path.replaceAll("[^\\w./~-]", "_")); // The names still tell its role.
     }
-    return found
-            .filter(it -> (it.mode() & WRITE_BY_OTHERS) != 0 || !it.metadata().owner().isEmpty())
-            .isPresent()
-        || (!path.isEmpty() && isWritableByOthers(TreePath.parent(path)));
-  }
-
-  void report(PassTracker tracker) {
-    if (!first.isEmpty()) {
-      tracker.notice(
-          first
-              + ": comes from a directory that other users can write, and Git or Mercurial"
-              + " will run commands from such files as you; to keep them local, run: "
-              + ShellCommand.of("skerry sync ignore DIR %s", patterns()));
-    }
-  }
-
-  /// The suggested command contains no name that another user has chosen.
-  private List<String> patterns() {
-    if (first.endsWith(".hg/hgrc")) {
-      return List.of("**/.hg/hgrc");
-    }
-    return first.equals(".git/config") || first.startsWith(".git/hooks/")
-        ? List.of(".git/config", ".git/hooks")
-        : List.of("**/.git/**/config", "**/.git/**/hooks");
   }
 }

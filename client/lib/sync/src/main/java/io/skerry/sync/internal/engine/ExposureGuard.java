@@ -185,7 +185,8 @@ final class ExposureGuard {
           local.isPresent()
               && !item.hasBase()
               && !local.sameContent(item.on(Side.REMOTE))
-              && (TreePath.isWithinAny(path, excluded) || exposed.contains(original(path)))
+              && (TreePath.isWithinAny(path, excluded)
+                  || exposed.contains(ConflictName.originalOfEachName(path)))
               && !TreePath.isWithinAny(path, approved)
               && pair.options().direction().modifies(Side.REMOTE)
               && hold(item);
@@ -198,18 +199,9 @@ final class ExposureGuard {
     return new ItemTree(items);
   }
 
-  /// Returns the path that an entry had before a conflict renamed one of its directories, which can
-  /// take it out of the reach of its rule.
-  private static String original(String path) {
-    String original = "";
-    for (String name : path.split("/", -1)) {
-      original = TreePath.child(original, ConflictName.original(name).orElse(name));
-    }
-    return original;
-  }
-
   private boolean wasExcluded(Selection before, Item item) throws IOException {
-    String original = original(item.path());
+    // A conflict that renames a directory can take an entry out of the reach of its rule.
+    String original = ConflictName.originalOfEachName(item.path());
     try {
       return (!former.isEmpty() || !incoming.isEmpty() || !original.equals(item.path()))
           && (before.excludes(item.path(), item.on(Side.LOCAL))

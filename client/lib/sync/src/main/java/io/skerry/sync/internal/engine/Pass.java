@@ -48,7 +48,6 @@ final class Pass {
   private final AccessPolicy access;
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
-  private final CommandFiles commandFiles;
   private final Holds holds;
   private final DeletionGuard guard;
   private final ExposureGuard exposure;
@@ -112,7 +111,6 @@ final class Pass {
     access = new AccessPolicy(pair, tracker, reader, restrictions);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader, restrictions, access);
-    commandFiles = new CommandFiles(pair);
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
@@ -126,7 +124,6 @@ final class Pass {
       return runAndReport(dirty, whole);
     } finally {
       access.reportWithheld();
-      commandFiles.report(tracker);
     }
   }
 
@@ -270,14 +267,14 @@ final class Pass {
             side, new MoveGuard(pair, tracker, reader, side, new MoveGuard.Scan(listed, tree)));
       }
     }
-    List<Step> steps = guardDeletions(remnants.spare(plan.steps()), moves);
+    List<Step> steps =
+        CommandFiles.filter(pair, tracker, guardDeletions(remnants.spare(plan.steps()), moves));
     if (mode == Mode.DRY_RUN) {
       steps.forEach(this::preview);
     } else if (!steps.isEmpty()) {
       beforeChanges.run();
       exposure.beforeExecution(steps);
       remnants.prepare(steps);
-      commandFiles.beforeSteps(steps);
       executor.execute(steps, conflicts, moves);
       restrictions.afterChanges(access.withheld());
     }
@@ -388,8 +385,8 @@ final class Pass {
         tree = tree.after(moves);
       } else if (!moves.isEmpty()) {
         beforeChanges.run();
-        executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts, Map.of());
-        commandFiles.beforeMoves(moves);
+        List<Step> parents = plan(MovePlanner.parents(tree, moves)).steps();
+        executor.execute(CommandFiles.filter(pair, tracker, parents), conflicts, Map.of());
         executor.move(moves).keySet().forEach(failed -> rejectedMoves.add(failed.to().path()));
         Set<String> scope = tracker.followUp();
         moves.forEach(move -> scope.add(move.to().path()));
@@ -406,8 +403,9 @@ final class Pass {
 
   private List<Move> confirmed(List<Move> planned) throws IOException {
     List<Move> moves = new ArrayList<>();
+    Set<Move> refused = new HashSet<>(CommandFiles.refused(pair, planned));
     for (Move move : planned) {
-      if (isSettled(move) && reader.confirms(move) && !needsCopy(move)) {
+      if (!refused.contains(move) && isSettled(move) && reader.confirms(move) && !needsCopy(move)) {
         moves.add(move);
       } else {
         rejectedMoves.add(move.to().path());

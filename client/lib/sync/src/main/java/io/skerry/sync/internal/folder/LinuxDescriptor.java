@@ -29,7 +29,6 @@ final class LinuxDescriptor implements Descriptor {
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES));
   private static final boolean ARM_FLAGS = Platform.isARM() || Platform.isPPC();
   private static final int O_DIRECTORY = ARM_FLAGS ? 040000 : 0200000;
-  private static final int O_NOFOLLOW = ARM_FLAGS ? 0100000 : 0400000;
   private static final int O_RDWR = 2;
   private static final int O_CREAT = 0100;
   private static final int O_EXCL = 0200;
@@ -133,7 +132,7 @@ final class LinuxDescriptor implements Descriptor {
 
   private LinuxDescriptor openAt(String name, int flags) throws DiskException {
     String child = pathOf(name);
-    int always = O_NOFOLLOW | Libc.O_CLOEXEC | Libc.O_NONBLOCK;
+    int always = Libc.O_NOFOLLOW | Libc.O_CLOEXEC | Libc.O_NONBLOCK;
     return new LinuxDescriptor(Libc.openat(number, cString(name), flags | always, 0600), child);
   }
 

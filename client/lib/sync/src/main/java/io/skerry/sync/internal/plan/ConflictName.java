@@ -50,6 +50,18 @@ public final class ConflictName {
         : Optional.empty();
   }
 
+  /// Returns the path that an entry had before conflicts renamed it or one of its directories.
+  public static String originalOfEachName(String path) {
+    if (!path.contains(MARKER)) {
+      return path;
+    }
+    String result = "";
+    for (String name : path.split("/", -1)) {
+      result = TreePath.child(result, original(name).orElse(name));
+    }
+    return result;
+  }
+
   /// Returns an ordinary name for a conflict copy, such as `report.laptop-1a2b3c4d.txt`.
   public static String settled(String copy) {
     return TreePath.child(TreePath.parent(copy), TreePath.name(copy).replace(MARKER, "."));

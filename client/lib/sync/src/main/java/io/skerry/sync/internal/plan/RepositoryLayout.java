@@ -3,7 +3,6 @@ package io.skerry.sync.internal.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.disk.FileNames;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// The files in which version control systems keep their state.
 public final class RepositoryLayout {
@@ -28,9 +26,6 @@ public final class RepositoryLayout {
           ".svn", List.of("wc.db", "pristine"),
           ".bzr", List.of("branch-format", "repository/pack-names"));
 
-  private static final Pattern COMMANDS =
-      Pattern.compile("(?s)(^|/)(\\.git/(modules/.+/)?(config|hooks/[^/]+)|\\.hg/hgrc)\\z");
-
   private static final int GIT_SIGNATURE = 0x44495243;
   private static final int GIT_STAT_BYTES = 40;
   private static final int GIT_EXTENDED_FLAG = 0x4000;
@@ -43,11 +38,6 @@ public final class RepositoryLayout {
   /// Returns whether a path lies in a directory such as `.git`.
   public static boolean isMetadata(String path) {
     return Arrays.stream(TreePath.parent(path).split("/", -1)).anyMatch(MARKERS::containsKey);
-  }
-
-  /// Returns whether a file can make Git or Mercurial run commands, on any disk.
-  public static boolean definesCommands(String path) {
-    return COMMANDS.matcher(FileNames.foldPath(path)).find() && !path.endsWith(".sample");
   }
 
   /// Returns the relative paths that identify a directory as the metadata of an intact repository.

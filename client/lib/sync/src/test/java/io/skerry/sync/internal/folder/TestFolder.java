@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.jna.NativeLibrary;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -62,7 +64,11 @@ public final class TestFolder implements AutoCloseable {
         endpoint,
         remote.endpoint,
         state,
-        SyncOptions.defaults("laptop").withConcurrent(false),
+        SyncOptions.defaults("laptop")
+            .withConcurrent(false)
+            .withDisk(
+                root.toAbsolutePath(),
+                new ProcessEnvironment(Map.of(), root, root.resolveSibling("home"))),
         SyncListener.NONE);
   }
 
