@@ -239,6 +239,7 @@ class HelmScenario:
             mv restored/data restored/conf .
             rmdir restored""", stdin=backup)
         self.await_ready()
+        wait_for("the end of the review", lambda: self.admin.shell("skerry user review --yes"))
         wait_for("the end of the restore", lambda: self.admin.shell("skerry backup finalize-restore --yes"))
         verify(self.admin, *(f"{name}-r1" for name in servers))
         print("helm: losing all metadata volumes created no second cluster, and a backup restored the first")

@@ -12,7 +12,7 @@ import javax.crypto.spec.SecretKeySpec;
 final class BackupCipher {
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final int NONCE_BYTES = 12;
-  private static final int TAG_BITS = 128;
+  static final int TAG_BITS = 128;
 
   private final SecretKeySpec key;
   private final byte[] header;

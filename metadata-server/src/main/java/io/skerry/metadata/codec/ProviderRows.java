@@ -56,6 +56,7 @@ final class ProviderRows {
         .setSubject(r.person().subject())
         .setStanding(r.standing().number())
         .addAllSources(TokenRows.sourceRows(r.sources()))
+        .setValidUntilMillis(r.validUntilMillis())
         .build();
   }
 
@@ -64,7 +65,8 @@ final class ProviderRows {
         r.getUser(),
         new ProviderAccount.Person(r.getIssuer(), r.getSubject()),
         ProviderAccount.Standing.ofNumber(r.getStanding()),
-        TokenRows.sources(r.getSourcesList()));
+        TokenRows.sources(r.getSourcesList()),
+        r.getValidUntilMillis());
   }
 
   static Row account(ProviderAccountRow r) {

@@ -2,11 +2,13 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.PartnerToken;
 import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.model.rollback.Timeline;
+import io.skerry.metadata.model.withdrawal.WithdrawalPosition;
 import io.skerry.metadata.state.LogPosition;
 import io.skerry.proto.stored.LogPositionInfo;
 import io.skerry.proto.stored.PartnerTokenRow;
@@ -18,6 +20,10 @@ import java.util.List;
 
 /// Converts the rows that concern rollbacks to and from protobuf.
 public final class RollbackRows {
+  /// Marks the gaps among the lost revocations. A restored backup of 0.1.0 has gaps before its
+  /// format level allows another field.
+  private static final String GAP = "review";
+
   private RollbackRows() {}
 
   static MessageLite message(Timeline r) {
@@ -35,11 +41,11 @@ public final class RollbackRows {
         r.getId(), r.getLastIndex(), r.getLastChunk(), r.getSkippedThrough(), r.getEndedMillis());
   }
 
-  public static RecentRevocationsRow message(RecentRevocations r) {
+  static RecentRevocationsRow message(RecentRevocations r) {
     return RecentRevocationsRow.newBuilder().addAllEntries(messages(r.entries())).build();
   }
 
-  public static RecentRevocations recent(RecentRevocationsRow r) {
+  static RecentRevocations recent(RecentRevocationsRow r) {
     return new RecentRevocations(revocations(r.getEntriesList()));
   }
 
@@ -49,17 +55,28 @@ public final class RollbackRows {
         .setAcknowledgedMillis(r.acknowledgedMillis())
         .addAllEvidence(r.evidence())
         .addAllLost(messages(r.lost()))
+        .addAllLost(messages(r.gaps().stream().map(RollbackRows::entry).toList()))
         .addAllSettled(messages(r.settled()))
         .build();
   }
 
+  private static RevocationEntry entry(LogGap gap) {
+    return new RevocationEntry(
+        gap.position().timeline(), gap.position().sequence(), true, gap.reason(), GAP);
+  }
+
   static Row rollback(RollbackRow r) {
+    List<RevocationEntry> lost = revocations(r.getLostList());
     return new Rollback(
         r.getDetectedMillis(),
         r.getAcknowledgedMillis(),
         r.getEvidenceList(),
-        revocations(r.getLostList()),
-        revocations(r.getSettledList()));
+        lost.stream().filter(it -> !it.setting().equals(GAP)).toList(),
+        revocations(r.getSettledList()),
+        lost.stream()
+            .filter(it -> it.setting().equals(GAP))
+            .map(it -> new LogGap(it.remedy(), new WithdrawalPosition(it.timeline(), it.number())))
+            .toList());
   }
 
   static MessageLite message(PartnerToken r) {

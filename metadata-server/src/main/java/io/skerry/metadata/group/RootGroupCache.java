@@ -35,6 +35,7 @@ public final class RootGroupCache {
   private final TableChanges changes = new TableChanges();
   private final CachedScans scans = new CachedScans(changes);
   private final WithdrawnShares shares = new WithdrawnShares();
+  private final ReplayGate replayGate = new ReplayGate();
   private volatile @Nullable RootGroupSnapshot cached;
   private volatile long confirmedAtNanos;
 
@@ -86,6 +87,10 @@ public final class RootGroupCache {
     return System.nanoTime() - confirmedAtNanos < MAX_STALENESS.toNanos();
   }
 
+  public ReplayGate replayGate() {
+    return replayGate;
+  }
+
   /// Returns the time left in a node's maintenance window, during which it is not marked out.
   public Duration remainingMaintenance(int node) {
     long now = clock.millis();
@@ -107,7 +112,7 @@ public final class RootGroupCache {
       return previous;
     }
     RootGroupSnapshot snapshot =
-        new RootGroupSnapshot(view.index(), scans.readerOf(view), shares.catchUp(view));
+        new RootGroupSnapshot(view.index(), scans.readerOf(view), shares.catchUp(view), replayGate);
     cached = snapshot;
     return snapshot;
   }

@@ -112,6 +112,7 @@ public final class RootGroupSnapshot {
   private final List<JobPause> pauses;
   private final Rollback rollback;
   private final WithdrawnShares withdrawnShares;
+  private final ReplayGate replayGate;
   private final Optional<Secret> caKey;
   private final Optional<Secret> caCertificate;
   private final long caRetirementMillis;
@@ -123,11 +124,13 @@ public final class RootGroupSnapshot {
   private volatile Optional<TrustBundle> trust = Optional.empty();
 
   public RootGroupSnapshot(long index, StateReader state) {
-    this(index, state, new WithdrawnShares().catchUp(state));
+    this(index, state, new WithdrawnShares().catchUp(state), new ReplayGate());
   }
 
-  RootGroupSnapshot(long index, StateReader state, WithdrawnShares withdrawnShares) {
+  RootGroupSnapshot(
+      long index, StateReader state, WithdrawnShares withdrawnShares, ReplayGate replayGate) {
     this.withdrawnShares = withdrawnShares;
+    this.replayGate = replayGate;
     this.index = index;
     cluster = state.get(ClusterIdentity.singletonKey());
     mapVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
@@ -378,12 +381,29 @@ public final class RootGroupSnapshot {
 
   /// Returns why a user's credentials with this role do not work at present, if they do not.
   public Optional<String> suspension(Role role, String user, long nowMillis) {
-    return role.isUser()
-        ? providerAccount(user)
-            .flatMap(it -> ProviderAccounts.suspension(it, provider, role, nowMillis))
-            .or(() -> importedProviderAccount(user).flatMap(ImportedProviderAccount::suspension))
-            .or(() -> uidChange(user))
-        : Optional.empty();
+    if (rollback.needsReview() && waitsForReview(role)) {
+      return Optional.of(
+          "the cluster was restored to an earlier state, and admits only administrators until one"
+              + " of them has reviewed the accounts with: skerry user review");
+    }
+    if (!role.isUser()) {
+      return Optional.empty();
+    }
+    Optional<ProviderAccount> own = providerAccount(user);
+    return own.flatMap(it -> ProviderAccounts.suspension(it, provider, role, nowMillis))
+        .or(() ->
+            importedProviderAccount(user).flatMap(it -> it.suspension(own.isPresent(), nowMillis)))
+        .or(() -> uidChange(user));
+  }
+
+  /// Returns whether a caller with this role has to retry, because of the server's [ReplayGate].
+  public boolean awaitsReplay(Role role) {
+    return !stores.isEmpty() && waitsForReview(role) && replayGate.holds();
+  }
+
+  /// Returns whether a role has no access while withdrawals may be missing.
+  private static boolean waitsForReview(Role role) {
+    return role == Role.USER || role == Role.OPERATOR || role == Role.MIRROR;
   }
 
   private Optional<String> uidChange(String name) {

@@ -44,8 +44,8 @@ final class ImportedProviderReport {
         new HealthNotice(
             NoticeCode.PROVIDER_ACCOUNTS_UNCONFIRMED,
             Subject.CLUSTER,
-            ("%s no longer confirms the imported accounts (%d), so a person who leaves keeps"
-                    + " access;"
+            ("%s no longer confirms the imported accounts (%d), which work only until their"
+                    + " leases end;"
                     + " %srun: skerry sso link --imported")
                 .formatted(
                     issuer,

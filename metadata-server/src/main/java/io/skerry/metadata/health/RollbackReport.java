@@ -3,19 +3,16 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.RollbackMonitor;
-import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.raft.rollback.PeerHistories;
-import io.skerry.metadata.rules.permission.Ancestry;
-import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
-import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Health problems after a rollback (ADR 0055).
 public final class RollbackReport {
@@ -31,13 +28,26 @@ public final class RollbackReport {
               Subject.CLUSTER,
               "metadata was started from an older copy: " + String.join("; ", row.evidence()),
               "garbage collection is paused",
-              (row.lost().isEmpty()
-                      ? "no witness knows of a lost revocation; "
-                      : "repeat the revocations that are listed; ")
-                  + "if changes were lost, review file permissions; then run: skerry"
-                  + " rollback acknowledge"));
+              "if changes were lost, review file permissions; then run: skerry rollback"
+                  + " acknowledge"));
     }
-    row.lost().forEach(it -> problems.add(lostRevocation(remedy(it, snapshot, groups))));
+    row.lost().stream()
+        .map(RevocationEntry::remedy)
+        .distinct()
+        .forEach(it -> problems.add(lostRevocation(it)));
+    if (row.needsReview()) {
+      problems.add(
+          new HealthProblem(
+              ProblemCode.ACCOUNTS_UNREVIEWED,
+              Subject.CLUSTER,
+              "withdrawn access may be back: "
+                  + row.gaps().stream()
+                      .map(LogGap::reason)
+                      .distinct()
+                      .collect(Collectors.joining("; ")),
+              "only administrators have access",
+              "run: skerry user review"));
+    }
     groups.all().stream()
         .flatMap(replica -> replica.rollbackFindings().stream())
         .filter(PeerHistories.Finding::diverged)
@@ -65,29 +75,10 @@ public final class RollbackReport {
 
   private static HealthProblem lostRevocation(String remedy) {
     return new HealthProblem(
-        ProblemCode.REVOCATION_LOST, Subject.CLUSTER, "a rollback undid a revocation", "", remedy);
-  }
-
-  /// Returns the command to repeat, with the present path if it concerns a shared directory.
-  private static String remedy(
-      RevocationEntry entry, RootGroupSnapshot snapshot, LocalGroups groups) {
-    for (Namespace namespace : snapshot.namespaces()) {
-      for (Share share : namespace.roles().shares()) {
-        String placeholder = RevocationRecorder.pathPlaceholder(namespace, share);
-        if (entry.setting().startsWith(placeholder)) {
-          return groups
-              .group(namespace.group())
-              .flatMap(it ->
-                  it.readApplied(view ->
-                      Ancestry.of(view, namespace.id(), share.directory(), Share.MAX_DEPTH)))
-              .map(it ->
-                  entry
-                      .remedy()
-                      .replace(placeholder, ShellCommand.of("%s", it.path(namespace)).toString()))
-              .orElse(entry.remedy());
-        }
-      }
-    }
-    return entry.remedy();
+        ProblemCode.REVOCATION_LOST,
+        Subject.CLUSTER,
+        "a restore or a rollback undid a change",
+        "",
+        remedy);
   }
 }

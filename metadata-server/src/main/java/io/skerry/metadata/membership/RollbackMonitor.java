@@ -7,7 +7,6 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.cluster.Peer;
-import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.rollback.PeerHistories;
 import java.time.InstantSource;
@@ -26,20 +25,26 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
                     ? "server %s has changes that the others lack"
                     : "server %s had lost entries, and was kept from voting until it caught up")
                 .formatted(serverName(rootCache.current(), finding));
-        record(evidence, finding.atMillis());
+        record(
+            evidence,
+            finding.atMillis(),
+            finding.diverged() && replica.group() == root.group()
+                ? RecordRollback.Loss.UNKNOWN
+                : RecordRollback.Loss.NONE);
       }
       long storeMillis = replica.readApplied(view -> view.counter(Counter.Kind.STORE_ROLLBACK, 0));
       if (storeMillis > 0) {
-        record("an external store has packs of lost changes", storeMillis);
+        record(
+            "an external store has packs of lost changes",
+            storeMillis,
+            RecordRollback.Loss.SUPPLIED);
       }
     }
   }
 
-  private void record(String evidence, long provedMillis)
+  private void record(String evidence, long provedMillis, RecordRollback.Loss loss)
       throws InterruptedException, ExecutionException, TimeoutException {
-    var command =
-        new RecordRollback(
-            clock.millis(), evidence, provedMillis, RecentRevocations.NONE, List.of());
+    var command = new RecordRollback(clock.millis(), evidence, provedMillis, loss, List.of());
     if (groups.root().readApplied(command::isNew)) {
       ServiceCommands.submit(groups.root(), command);
     }

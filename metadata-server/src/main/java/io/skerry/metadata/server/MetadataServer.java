@@ -20,6 +20,7 @@ import io.skerry.metadata.backup.BackupDirectory;
 import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.backup.StoreBackupRunner;
 import io.skerry.metadata.backup.UploadObstacles;
+import io.skerry.metadata.backup.WithdrawalReplicator;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
@@ -579,7 +580,23 @@ public final class MetadataServer implements AutoCloseable {
         new TaskSchedule(SECOND, scheduler::isScheduledHere), "scheduled backups", scheduler::step);
     runner.every(TaskSchedule.afterChanges(SECOND), "backup pruning", scheduler::prune);
     runner.every(TaskSchedule.afterChanges(SECOND), "backups to stores", toStores::step);
+    startWithdrawalCopies(state, keys);
     return new Backups(scheduler, toStores);
+  }
+
+  private void startWithdrawalCopies(ClusterState state, KeyRing keys) {
+    GroupReplica root = state.groups().root();
+    var replicator = new WithdrawalReplicator(root, state.rootCache(), stores, keys, clock);
+    PeriodicTaskRunner runner = runner(state.groups(), 3);
+    Consumer<PeriodicTaskRunner.Step> start =
+        step -> {
+          Runnable trigger =
+              runner.onTrigger(TaskSchedule.afterChanges(SECOND), "withdrawals", step);
+          root.onApplied(_ -> trigger.run());
+          root.onLeading(_ -> trigger.run());
+          trigger.run();
+        };
+    start.accept(() -> replicator.newTasks().forEach(task -> start.accept(task::step)));
   }
 
   /// Uses its own thread, because the task waits for the identity provider.

@@ -8,11 +8,16 @@ import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.rollback.LogGap;
+import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.model.withdrawal.WithdrawalMark;
+import io.skerry.metadata.model.withdrawal.WithdrawalPosition;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.transport.net.HostPort;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -23,8 +28,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Produces the rows that a restore adds to the root group: the new metadata servers, and a new MAC
-/// secret that invalidates all earlier capabilities, receipts and read handles.
+/// Produces the rows that a restore adds to the root group: the new metadata servers, a gap for the
+/// withdrawals since the backup, and a new MAC secret that invalidates all earlier capabilities,
+/// receipts and read handles.
 final class RestoredRoot {
   private final InitSpec spec;
   private final KeyRing keys;
@@ -33,6 +39,9 @@ final class RestoredRoot {
   private final Map<String, Peer> peers = new TreeMap<>();
   private final Set<String> removed = new TreeSet<>();
   private boolean adminKnown;
+  private boolean logged;
+  private WithdrawalPosition head = WithdrawalPosition.START;
+  private Rollback review = Rollback.NONE;
 
   RestoredRoot(InitSpec spec, KeyRing keys, SecureRandom random) {
     this.spec = spec;
@@ -43,7 +52,16 @@ final class RestoredRoot {
   /// Collects what is needed from one root group row of the backup.
   void observe(Row row) throws StartRefusedException {
     switch (row) {
-      case ClusterIdentity cluster -> Replicas.requireFormat(cluster.formatLevel());
+      case ClusterIdentity cluster -> {
+        Replicas.requireFormat(cluster.formatLevel());
+        logged = cluster.formatLevel() >= FormatLevel.RELEASE_0_2;
+      }
+      case WithdrawalMark mark when mark.name().equals(WithdrawalMark.HEAD) ->
+          head = mark.position();
+      // No copy of the log can supply what the backup itself lacked.
+      case Rollback old when old.needsReview() ->
+          review =
+              review.withGap(LogGap.unrecorded("the backup was taken before a review had ended"));
       case Secret secret -> newest.put(secret.kind(), secret); // in ascending version order
       case Peer peer -> {
         if (!peer.isMember()) {
@@ -97,6 +115,7 @@ final class RestoredRoot {
               Peer.State.SERVING));
     }
     List<Row> rows = new ArrayList<>(peers.values());
+    rows.add(review.withGap(gap()));
     Secret previous = newest.get(Secret.Kind.MAC);
     if (previous == null) {
       throw new StartRefusedException(
@@ -107,6 +126,12 @@ final class RestoredRoot {
     byte[] fresh = keys.activeMasterKey(List.of(previous)).wrap(KeyWrap.newKey(random));
     rows.add(new Secret(Secret.Kind.MAC, previous.version() + 1, fresh));
     return rows;
+  }
+
+  private LogGap gap() {
+    return logged
+        ? LogGap.after(head, "no store has supplied the withdrawals since the restored backup")
+        : LogGap.unrecorded("the restored backup is older than the withdrawal log");
   }
 
   /// Returns the cluster's CA, which a restore preserves.

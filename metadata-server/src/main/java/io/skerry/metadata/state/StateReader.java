@@ -10,7 +10,6 @@ import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
@@ -80,10 +79,6 @@ public interface StateReader {
   /// Returns what the root group knows about rollbacks.
   default Rollback rollback() {
     return get(Rollback.singletonKey()).orElse(Rollback.NONE);
-  }
-
-  default RecentRevocations recentRevocations() {
-    return get(RecentRevocations.singletonKey()).orElse(RecentRevocations.NONE);
   }
 
   /// Returns the sum of a placement group's chunks, which is zero if it has none.

@@ -104,6 +104,7 @@ import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.ObjectMetadata;
 import io.skerry.metadata.model.object.UploadPart;
+import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.PartnerToken;
 import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.RevocationEntry;
@@ -351,13 +352,15 @@ public final class SampleRows {
           new FeedTimeline(3, 77, 5),
           INODE.withVersion(2).withAppended(INODE.version() - 1, INODE.size() + 1, 7),
           new Timeline(77, 5, 6, 7, 8),
-          RecentRevocations.NONE.plus(77, true, "a", "s"),
+          new RecentRevocations(List.of(new RevocationEntry(77, 1, true, "a", "s"))),
+          Rollback.NONE.withGap(LogGap.unrecorded("r")),
           new Rollback(
               1,
               2,
               List.of("e"),
-              List.of(new RevocationEntry(77, 1, true, "a")),
-              List.of(new RevocationEntry(78, 2, false, "b"))),
+              List.of(new RevocationEntry(77, 1, "a")),
+              List.of(new RevocationEntry(78, 2, false, "b", "")),
+              List.of()),
           new PartnerToken("m", "dA=="),
           new WithdrawalIndex(new AccessFact.Membership("a", "g", false).subject(), 5),
           new WithdrawalMark(WithdrawalMark.merged(77), new WithdrawalPosition(77, 5)),
@@ -672,7 +675,14 @@ public final class SampleRows {
               "dave",
               new ProviderAccount.Person("https://id.example", "56"),
               ProviderAccount.Standing.BLOCKED,
-              Map.of(3, "b")),
+              Map.of(3, "b"),
+              0),
+          new ImportedProviderAccount(
+              "erin",
+              new ProviderAccount.Person("i", "s"),
+              ProviderAccount.Standing.ADMITTED,
+              Map.of(),
+              9),
           new RevocationHistory("dave", List.of(new RevocationHistory.Entry("00ff", 9))),
           new Credential(
               "2123456789abcdef",

@@ -51,6 +51,11 @@ public final class StoreKeys {
         : Optional.empty();
   }
 
+  /// Returns the prefix of the segments of the withdrawal log.
+  public static String withdrawals() {
+    return "withdrawals/";
+  }
+
   /// Returns the prefix of all backups.
   public static String backups() {
     return "backups/";

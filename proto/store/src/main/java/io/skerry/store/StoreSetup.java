@@ -183,11 +183,15 @@ public record StoreSetup(
     }
   }
 
-  /// Deletes the marker, unless another incarnation owns the store.
+  /// Deletes the marker and the copy of the withdrawal log, which would become outdated, unless
+  /// another incarnation owns the store.
   public void release(StoreDescriptor store) throws StoreException {
     try (Backend objects = ObjectStores.backend(store, cluster, credentials, TIMEOUT)) {
       if (OwnerMarker.read(objects).filter(it -> it.incarnation() == incarnation).isPresent()) {
         objects.delete(StoreKeys.MARKER);
+        for (ObjectSummary segment : objects.list(StoreKeys.withdrawals(), "", Integer.MAX_VALUE)) {
+          objects.delete(segment.key());
+        }
       }
     }
   }

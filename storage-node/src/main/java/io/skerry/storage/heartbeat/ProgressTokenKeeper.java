@@ -1,11 +1,13 @@
 package io.skerry.storage.heartbeat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
+import io.skerry.proto.stored.ProgressToken;
 import io.skerry.storage.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Adds the last progress token to the heartbeats of another handler, so that the metadata servers
 /// can detect their own rollback (ADR 0055). A corrupt token is ignored and an older one remains
-/// valid, so its file is written rarely and not synced. Not thread-safe.
+/// valid, so its file is not synced, and written rarely unless the token has new withdrawals. Not
+/// thread-safe.
 public final class ProgressTokenKeeper implements HeartbeatClient.Handler {
   private static final Logger log = LoggerFactory.getLogger(ProgressTokenKeeper.class);
   private static final long WRITE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,6 +32,7 @@ public final class ProgressTokenKeeper implements HeartbeatClient.Handler {
   private volatile ByteString token = ByteString.EMPTY;
   private volatile ByteString written = ByteString.EMPTY;
   private long dueNanos = System.nanoTime();
+  private long savedSequence;
 
   /// Loads the token that was saved before the last restart.
   ///
@@ -69,11 +73,23 @@ public final class ProgressTokenKeeper implements HeartbeatClient.Handler {
     ByteString next = response.getProgressToken().isEmpty() ? token : response.getProgressToken();
     token = next;
     DataDirectory current = disks.get();
-    if (!current.equals(disk) || (!next.equals(written) && System.nanoTime() - dueNanos >= 0)) {
+    long sequence = withdrawalSequence(next);
+    if (!current.equals(disk)
+        || sequence != savedSequence
+        || (!next.equals(written) && System.nanoTime() - dueNanos >= 0)) {
+      savedSequence = sequence;
       disk = current;
       dueNanos = System.nanoTime() + WRITE_INTERVAL_NANOS;
       // A slow disk must not delay the next heartbeat.
       Thread.startVirtualThread(() -> current.runBestEffort(() -> write(file(current), next)));
+    }
+  }
+
+  private static long withdrawalSequence(ByteString token) {
+    try {
+      return ProgressToken.parseFrom(token).getWithdrawalSequence();
+    } catch (InvalidProtocolBufferException e) {
+      return 0;
     }
   }
 

@@ -13,6 +13,7 @@ import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.server.Main;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
@@ -284,8 +285,22 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Kills all metadata servers, deletes their directories and restores them from a backup at the
-  /// same addresses.
+  /// same addresses. Ends the review of the accounts, unless a store has made it unnecessary.
   public void restoreMetadata(Path backup) {
+    restoreMetadataForReview(backup);
+    unchecked(() -> {
+      try (Skerry admin = connect("restorer")) {
+        admin.cluster().rollbacks().endReview();
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_FOUND) {
+          throw e;
+        }
+      }
+    });
+  }
+
+  /// Like [#restoreMetadata], but leaves the review to the caller.
+  public void restoreMetadataForReview(Path backup) {
     List<ClusterNode> lost = servers().stream().filter(it -> it.name().startsWith("m")).toList();
     lost.forEach(server -> {
       server.kill();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.AccessChanges;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
@@ -15,8 +14,6 @@ import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.store.Directories;
 import io.skerry.mirror.LinkDirectory;
-import io.skerry.proto.health.HealthProblem;
-import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
@@ -37,12 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A metadata server refuses to run without its volume. If the volume was rolled back, its
-/// witnesses report that, and the newer data is kept until an administrator gives it up (ADR 0055).
+/// witnesses report that and supply the lost withdrawals. The newer data is kept until an
+/// administrator gives it up (ADR 0055).
 @Tag("e2e")
 class P1VolumeRollbackTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final byte[] CONTENT = Contents.of(1, 300_000);
-  private static final String SHARED = "/demo/team plans";
 
   @TempDir Path directory;
 
@@ -54,9 +51,7 @@ class P1VolumeRollbackTest {
       Path link = sites.mirror("kept");
       Path store = Files.createDirectory(directory.resolve("store"));
       admin.cluster().stores().add(StoreSpec.of("cold", "file:" + store));
-      AccessChanges shares = new AccessChanges(admin);
-      admin.files().createDirectory(SHARED, 0755);
-      shares.share(SHARED, "user:alice", NamespaceRole.WRITER, _ -> {});
+      admin.cluster().grantRole("demo", "user:bob", NamespaceRole.WRITER);
       Path snapshot = copyVolume(cluster);
       backUp(admin);
       FileTime copied = FileTime.from(Instant.now());
@@ -64,8 +59,8 @@ class P1VolumeRollbackTest {
       String manifest = Files.readString(lostBackup);
       int lostUid = admin.cluster().createUser("lost", 0, List.of()).uid();
       Contents.write(admin.files(), "/demo/later", CONTENT);
-      shares.share(SHARED, "user:alice", NamespaceRole.READER, _ -> {});
-      revoke(admin);
+      admin.cluster().grantRole("demo", "user:bob", NamespaceRole.READER);
+      admin.cluster().revokeUser("bob");
       renewPartnerToken(link);
       Path token = cluster.server("s1").directory().resolve("data/progress");
       await().atMost(TIMEOUT).until(() -> Files.getLastModifiedTime(token).compareTo(copied) > 0);
@@ -73,12 +68,14 @@ class P1VolumeRollbackTest {
       cluster.killAll();
       cluster.server("m1").configure("openFileLease", "3s"); // delays deletions after a start
       restore(cluster, snapshot);
+      // The store is the only witness so far.
+      assertWithdrawn(sites.a());
       cluster.restart("s1");
       awaitProblem(admin, "storage/s1 has proof");
       sites.startService(link);
       awaitProblem(admin, "mirror/");
       sites.stopService(link);
-      assertReported(sites.a());
+      assertGarbageCollectionPaused(admin);
 
       assertNotEquals(lostUid, admin.cluster().createUser("new", 0, List.of()).uid());
       backUpWithTheLostId(admin);
@@ -87,40 +84,44 @@ class P1VolumeRollbackTest {
       Contents.write(admin.files(), "/demo/other", CONTENT);
       await().atMost(TIMEOUT).during(Duration.ofSeconds(8)).until(() -> deleted(cluster) == 0);
       assertEquals(manifest, Files.readString(lostBackup));
-      revoke(admin);
       admin.cluster().rollbacks().acknowledge(/* force= */ false);
       await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0 && Files.notExists(lostBackup));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/other"));
 
+      loseStore(sites.a(), store, snapshot);
       loseMacRotation(sites.a(), link, snapshot);
     }
   }
 
-  private static void revoke(Skerry admin) throws IOException {
-    admin.cluster().revokeUser("bob");
-    assertTrue(new AccessChanges(admin).unshare(SHARED, "user:alice", _ -> {}).isPresent());
+  private static void assertWithdrawn(TwoSites.Site site) throws IOException {
+    try (Skerry bob = site.cluster().connect("bob")) {
+      SkerryException refused =
+          assertThrows(SkerryException.class, () -> bob.files().stat("/demo"));
+      assertEquals(ErrorCode.UNAUTHENTICATED, refused.errorCode());
+    }
+    assertEquals(
+        NamespaceRole.READER, site.admin().cluster().namespace("demo").roles().get("user:bob"));
   }
 
-  private static void assertReported(TwoSites.Site site) throws IOException {
-    assertEquals(
-        List.of("skerry user revoke bob", "skerry share remove '/demo/team plans' user:alice"),
-        remedies(site.admin()));
+  private static void assertGarbageCollectionPaused(Skerry admin) throws IOException {
     assertEquals(
         List.of(Job.GC),
-        site.admin().cluster().jobs().stream()
+        admin.cluster().jobs().stream()
             .filter(BackgroundJob::pausedByRollback)
             .map(BackgroundJob::name)
             .toList());
-    try (Skerry bob = site.cluster().connect("bob")) {
-      assertEquals(List.of("an administrator sees it with: skerry health"), remedies(bob));
-    }
   }
 
-  private static List<String> remedies(Skerry client) throws IOException {
-    return client.cluster().health().problems().stream()
-        .filter(it -> it.code() == ProblemCode.REVOCATION_LOST)
-        .map(HealthProblem::operatorAction)
-        .toList();
+  /// The storage node's token alone has the withdrawals, and all of them.
+  private void loseStore(TwoSites.Site site, Path store, Path snapshot) throws IOException {
+    site.cluster().kill("m1");
+    Files.move(store, directory.resolve("unmounted"));
+    restore(site.cluster(), snapshot);
+    awaitProblem(site.admin(), "storage/s1 has proof");
+    assertWithdrawn(site);
+    try (Skerry alice = site.cluster().connect("alice")) {
+      assertTrue(alice.files().stat("/demo").isDirectory());
+    }
   }
 
   private static void backUpWithTheLostId(Skerry admin) throws IOException {
@@ -140,6 +141,7 @@ class P1VolumeRollbackTest {
     restore(site.cluster(), snapshot);
     renewPartnerToken(link);
     awaitProblem(admin, "skerry key rotate --mac");
+    awaitProblem(admin, "skerry user review");
   }
 
   private Path copyVolume(LocalCluster cluster) throws Exception {

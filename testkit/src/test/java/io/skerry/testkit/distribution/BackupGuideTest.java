@@ -40,9 +40,9 @@ class BackupGuideTest {
   private static final String POPULATE =
       """
       serve --port 0
-      for u in alice bob; do skerry user invite $u >invitation && as $u "$(cat invitation)"; done
+      for u in alice bob cy; do skerry user invite $u >invitation && as $u "$(cat invitation)"; done
       skerry mkdir /data/team && skerry share add /data/team user:alice --write
-      skerry share add /data/team user:bob --read
+      skerry share add /data/team user:bob --read && skerry share add /data/team user:cy --read
       mkdir home/alice/team && cd home/alice/team && echo inline >note && echo secret >private \
       && head -c 100000 /dev/urandom >small && head -c 3000000 /dev/urandom >large && cd -
       as alice 'skerry sync team /data/team && skerry chmod go= /data/team/private'
@@ -63,6 +63,7 @@ class BackupGuideTest {
       as alice 'echo later | tee team/later >team/withheld; skerry sync team /data/team'
       as alice 'skerry chmod go= /data/team/withheld /data/team/note; echo secret >team/note'
       as alice 'skerry sync team /data/team'
+      skerry user delete cy --yes && as alice 'skerry ls /data/team'
       kill -9 $!; wait $!; rm -r skerry-data
       """;
 
@@ -70,6 +71,7 @@ class BackupGuideTest {
       """
       inventory after && diff -r before after
       as bob 'skerry cat /data/team/note'       # prints "inline"
+      as cy 'skerry cat /data/team/note'        # fails with "was deleted"
       as bob 'skerry cat /data/team/private'    # fails with "Permission denied"
       as bob 'skerry rm /data/team/note'        # fails with "Permission denied"
       as alice 'skerry sync team /data/team && skerry cat /data/team/later' # prints "later"

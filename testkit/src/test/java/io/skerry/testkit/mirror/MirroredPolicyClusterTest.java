@@ -249,13 +249,13 @@ class MirroredPolicyClusterTest {
     share(paris, "/back/new-a", "user:bob");
     admin(paris).createUser("isolated", 5_001, List.of());
     admin(paris).grantRole("back", "user:isolated", READER);
+    admin(lyon).grantRole("back", "user:alice", READER);
     admin(paris).grantRole("back", "user:alice", NamespaceRole.OWNER);
     admin(paris).updateNamespace("back", NamespaceSettings.of(QUOTA_BYTES, 500_000L));
     unshare(lyon, "/back/gone-b");
     share(lyon, "/back/new-b", "user:bob");
     write(files(lyon), "/back/gone-a/later", "text");
     files(lyon).rename("/back/kept", "/back/moved", false);
-    admin(lyon).grantRole("back", "user:alice", READER);
     admin(lyon).updateNamespace("back", NamespaceSettings.of(TRASH, Duration.ofDays(3)));
     var _ = TwoSites.at(paris, link).failback();
     String result = TwoSites.at(lyon, link).failback().message();

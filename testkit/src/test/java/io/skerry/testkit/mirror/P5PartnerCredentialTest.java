@@ -259,15 +259,12 @@ class P5PartnerCredentialTest {
     Path link = mirror("ledger");
     TwoSites.runOnce(link);
     assertEquals(
-        List.of("run at a: skerry device revoke " + id(lostAtB)),
-        admin(sites.b())
-            .credentials()
-            .revoke(CredentialKind.DEVICE, id(lostAtB))
-            .mirrorWarnings()
-            .stream()
-            .map(it -> it.substring(it.indexOf("run at")))
-            .toList());
+        List.of(),
+        admin(sites.b()).credentials().revoke(CredentialKind.DEVICE, id(lostAtB)).mirrorWarnings());
     TwoSites.runOnce(link);
+    assertFails(
+        ErrorCode.NOT_FOUND,
+        () -> admin(sites.a()).credentials().previewRevocation(CredentialKind.DEVICE, id(lostAtB)));
     assertFails(ErrorCode.TOKEN_REFUSED, () -> login(lostAtB, sites.b()));
 
     TwoSites.at(sites.b(), link).failover(false);

@@ -162,13 +162,13 @@ class SiteCommandsTest {
     a.run(0, "mirror run --once DIR");
   }
 
-  /// Site a, the home of the accounts, is the replica. The advice works and survives role changes.
+  /// Site a, the home of the accounts, is the replica. Withdrawals need no advice. The advice for
+  /// other changes works and survives role changes.
   private static void changeAccountsAfterSwitchover(Administrator a, Administrator b) {
-    for (String line :
-        List.of(
-            "user groups leaver none", "user impersonate leaver 5000-5001", "user revoke gone")) {
-      a.followAdvice(line, b, "b", line);
-    }
+    a.expectNoWarning("user groups leaver none");
+    a.expectNoWarning("user revoke gone");
+    a.followAdvice(
+        "user impersonate leaver 5000-5001", b, "b", "user impersonate leaver 5000-5001");
     b.followAdvice("user groups joiner old,team", a, "a", "user groups joiner old,team");
     b.expect(0, "user impersonate gone 7000", "run at a: skerry user impersonate gone 7000-7000");
     a.expect(0, "user delete gone --yes", "run at b: skerry user delete gone");
@@ -176,17 +176,17 @@ class SiteCommandsTest {
     a.expect(
         0,
         "group delete old --remove-members --yes",
-        "b: skerry group delete --remove-members old");
+        "b: skerry group delete old --remove-members");
     b.expectNoWarning("group delete --remove-members old --yes");
     for (String command :
         List.of(
             "user create new",
-            "user invite --add-device joiner",
+            "user invite joiner --add-device",
             "token create access joiner",
             "s3 key create joiner")) {
       a.expect(0, command, "run at b instead, with the same options: skerry " + command);
     }
-    a.expect(0, "token create user joiner", "skerry user invite --add-device joiner");
+    a.expect(0, "token create user joiner", "skerry user invite joiner --add-device");
     a.expectNoWarning("token create access joiner --path /unlinked");
     a.expectNoWarning("token create admin erin");
     a.expectNoWarning("user revoke erin");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -15,9 +16,11 @@ import io.skerry.client.TrashedFile;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.StoreSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.ObjectStatus;
 import io.skerry.client.s3.OpenObject;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.s3.S3Server;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.syncdaemon.jobs.Job;
@@ -85,6 +88,10 @@ final class ReleasedDataTest {
       try (Skerry admin = running.connect("a", "admin");
           Skerry alice = running.connect("a", "alice")) {
         running.awaitStorageNodes(admin);
+        SkerryException refused =
+            assertThrows(SkerryException.class, () -> alice.files().stat("/demo"));
+        assertEquals(ErrorCode.SUSPENDED, refused.errorCode());
+        admin.cluster().rollbacks().endReview();
         assertFiles(alice.files());
         assertHistory(alice.files());
         try (FileReader inline = alice.files().open("/demo/inline")) {

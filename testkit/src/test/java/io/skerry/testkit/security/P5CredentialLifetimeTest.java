@@ -82,7 +82,9 @@ class P5CredentialLifetimeTest {
         admin.cluster().backups().create(backup, Duration.ofHours(1));
         NewS3Key laterKey = newKey(alice, TokenScope.FULL);
         ClientConfig laterDevice = join(cluster, Role.USER, "alice", directory);
-        cluster.restoreMetadata(backup);
+        cluster.restoreMetadataForReview(backup);
+        assertRefused(ErrorCode.SUSPENDED, () -> gateway.authenticate(sign(key)));
+        review(cluster, device);
 
         assertEquals("alice", gateway.authenticate(sign(key)).user());
         assertEquals(deviceId(device), currentDevice(alice));
@@ -95,6 +97,18 @@ class P5CredentialLifetimeTest {
         }
       }
     }
+  }
+
+  /// Without a store, nothing tells the restored cluster what was withdrawn after the backup.
+  private void review(LocalCluster cluster, ClientConfig device) throws IOException {
+    CliRun cli = CliRun.of(cluster, directory.resolve("review"), List.of("restorer"));
+    try (Skerry alice = Skerry.connect(device)) {
+      String reason = assertRefused(ErrorCode.SUSPENDED, () -> alice.files().stat("/s3/b"));
+      assertTrue(reason.contains("skerry user review"), reason);
+    }
+    String unconfirmed = cli.run(List.of("user", "review")).toString();
+    assertTrue(unconfirmed.contains("end the review with --yes"), unconfirmed);
+    assertTrue(cli.succeed("user", "review", "--yes").contains(deviceId(device)));
   }
 
   /// Returns the secret of a link to a file.

@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Carries the accounts, credentials and policy of a link's source to its other side, in both
-/// directions for a two-way link (ADR 0053). Thread-safe.
+/// directions for a two-way link (ADR 0053). Withdrawals always flow both ways (ADR 0068).
+/// Thread-safe.
 final class AccessRelay {
   /// After this long, an unchanged document is imported again to undo the target's drift.
   private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
@@ -86,7 +87,7 @@ final class AccessRelay {
     }
   }
 
-  /// Exchanges what has changed, which takes one request per source if nothing has.
+  /// Exchanges what has changed, which takes a few small requests if nothing has.
   void exchange() throws IOException {
     exchange(Set.of());
   }
@@ -100,6 +101,16 @@ final class AccessRelay {
   /// @param merge see [MirroredAccess#apply]
   synchronized void exchange(Set<String> merge) throws IOException {
     List<SkerryException> failures = new ArrayList<>();
+    for (Side source : Side.values()) {
+      try {
+        retrying(_ -> sendWithdrawals(source));
+      } catch (SkerryException e) {
+        // A cluster that runs 0.1.0 does not know the methods.
+        if (e.errorCode() != ErrorCode.NOT_SUPPORTED && e.errorCode() != ErrorCode.ROLE_REFUSED) {
+          failures.add(e);
+        }
+      }
+    }
     Set<String> names = merge;
     for (Side source : Side.values()) {
       if (!sends(source)) {
@@ -132,11 +143,38 @@ final class AccessRelay {
         && (source.role().isWritable() || MirrorPlanner.isFrozen(source, FreezeReason.SWITCHOVER));
   }
 
-  /// A conflict means that a role, the recovery point or a key changed between the two requests.
+  private void sendWithdrawals(Side source) throws SkerryException {
+    MirrorLink from = link.on(source).row();
+    MirrorLink to = link.on(source.other()).row();
+    byte[] page = new byte[0];
+    do {
+      Optional<MirroredAccess.Received> received =
+          link.on(source.other()).access().importWithdrawals(to.namespace(), to.id(), page);
+      if (received.isEmpty()) {
+        return;
+      }
+      page =
+          link.on(source).access().exportWithdrawals(from.namespace(), from.id(), received.get());
+    } while (page.length > 0);
+  }
+
   private void send(Side source, Set<String> merge) throws SkerryException {
-    for (int attempt = 1; sends(source); attempt++) {
+    retrying(last -> {
+      if (sends(source)) {
+        sendOnce(source, merge, last);
+      }
+    });
+  }
+
+  private interface Transfer {
+    void run(boolean lastAttempt) throws SkerryException;
+  }
+
+  /// A conflict means that a role, the recovery point or a key changed between two requests.
+  private void retrying(Transfer transfer) throws SkerryException {
+    for (int attempt = 1; ; attempt++) {
       try {
-        sendOnce(source, merge, attempt == MAX_ATTEMPTS);
+        transfer.run(attempt == MAX_ATTEMPTS);
         return;
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_ATTEMPTS) {

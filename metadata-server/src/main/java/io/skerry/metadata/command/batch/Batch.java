@@ -29,6 +29,7 @@ public final class Batch {
   private final BatchAdmission admission;
   private final FeedRecorder feed = new FeedRecorder();
   private List<Change> events = List.of();
+  private long nowMillis;
 
   public Batch(StateReader applied) {
     this(applied, OpenFileLeases.NONE);
@@ -53,8 +54,10 @@ public final class Batch {
     return pending.unchangedMap();
   }
 
-  /// Starts a timeline, unless it is the current one. Must precede the commands.
+  /// Sets the time of the batch and starts a timeline, unless it is the current one. Must precede
+  /// the commands.
   public void startTimeline(StartTimeline start) {
+    nowMillis = start.nowMillis();
     if (pending.counter(Counter.Kind.TIMELINE, 0) != start.id()) {
       var _ = start.execute(pending);
     }
@@ -108,7 +111,8 @@ public final class Batch {
   private Optional<Outcome> tryExecute(Submission submission, BatchAdmission check) {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
-      return new RequestDeduplicator(pending, check, feed, submission.caller(), request.get())
+      return new RequestDeduplicator(
+              pending, check, feed, submission.caller(), request.get(), nowMillis)
           .execute((ClientCommand) submission.command());
     }
     Overlay overlay = new Overlay(pending);
@@ -116,6 +120,7 @@ public final class Batch {
     if (outcome instanceof Outcome.Done) {
       DentryChanges entries =
           CommandCompletion.apply(overlay, pending, submission.caller(), submission.command());
+      WithdrawalCompletion.apply(overlay, submission.command(), nowMillis);
       if (!check.admits(overlay)) {
         return Optional.empty();
       }

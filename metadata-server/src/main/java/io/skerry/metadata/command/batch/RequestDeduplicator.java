@@ -22,7 +22,12 @@ import java.util.Optional;
 /// Executes a numbered request exactly once (P8). The outcome, including a rejection, is stored as
 /// a row and returned to retries.
 record RequestDeduplicator(
-    Overlay batch, BatchAdmission admission, FeedRecorder feed, Caller caller, RequestKey key) {
+    Overlay batch,
+    BatchAdmission admission,
+    FeedRecorder feed,
+    Caller caller,
+    RequestKey key,
+    long nowMillis) {
   /// Maximum distance between a session's oldest unacknowledged request and its newest. This bounds
   /// the number of stored outcomes.
   static final int WINDOW = 1_024;
@@ -97,6 +102,7 @@ record RequestDeduplicator(
       return Optional.of(outcome);
     }
     DentryChanges entries = CommandCompletion.apply(overlay, batch, caller, command);
+    WithdrawalCompletion.apply(overlay, command, nowMillis);
     if (!retry) { // not stored, so the retry executes the command again
       overlay.put(toRecord(outcome, command));
     }

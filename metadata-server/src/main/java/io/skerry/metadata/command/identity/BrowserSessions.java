@@ -30,14 +30,20 @@ public final class BrowserSessions {
         state.scanAll(Credential.of(CredentialKind.SESSION, session.name())).stream()
             .sorted(Comparator.comparingLong(Credential::expiresAtMillis).reversed())
             .toList();
+    state.put(session);
+    if (others.size() < MAX_SESSIONS && others.stream().allMatch(it -> it.isValidAt(now))) {
+      return;
+    }
+    CredentialTree tree = new CredentialTree(state);
     for (int i = 0; i < others.size(); i++) {
-      if (!others.get(i).isValidAt(now)) {
-        state.delete(others.get(i).key());
+      // The row may have got another creator in an earlier iteration.
+      Credential other = state.get(others.get(i).key()).orElseThrow();
+      if (!other.isValidAt(now)) {
+        tree.expire(state, other);
       } else if (i >= MAX_SESSIONS - 1) {
-        CredentialRules.revoke(state, others.get(i), now);
+        tree.end(state, CredentialTree.signOut(other), now);
       }
     }
-    state.put(session);
   }
 
   /// Returns a session that begins now.

@@ -1,15 +1,12 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.Role;
 import java.nio.charset.StandardCharsets;
 
 /// Redeems a user's join token for a browser session. Fails with TOKEN_REFUSED if the token is
@@ -34,12 +31,10 @@ public record CreateSession(byte[] tokenHash, String hash, long nowMillis, Strin
     if (token.use().isPresent()) {
       return Outcome.done();
     }
-    // A session ends with the user's own device that signed it in, but outlives an inviter's.
+    // A session ends with the user's own device or browser that signed it in, but outlives an
+    // inviter's.
     String creator = token.terms().createdBy();
-    boolean own =
-        state
-            .get(Credential.key(CredentialKind.DEVICE, Role.USER, token.name(), creator))
-            .isPresent();
+    boolean own = CredentialRules.deviceOrSession(state, token.name(), creator).isPresent();
     CredentialTerms terms =
         new CredentialTerms(
                 token.terms().note(),

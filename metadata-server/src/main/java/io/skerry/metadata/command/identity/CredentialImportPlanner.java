@@ -44,8 +44,12 @@ public final class CredentialImportPlanner {
       Optional<ProviderClaim> provider) {}
 
   /// @param revokedAtMillis the last revocation of the user that the partner knows of
+  /// @param validUntilMillis see [ImportedProviderAccount]
   public record ProviderClaim(
-      ProviderAccount.Person person, ProviderAccount.Standing standing, long revokedAtMillis) {}
+      ProviderAccount.Person person,
+      ProviderAccount.Standing standing,
+      long revokedAtMillis,
+      long validUntilMillis) {}
 
   private final StateReader state;
   private final Link link;
@@ -125,12 +129,12 @@ public final class CredentialImportPlanner {
 
   private void accept(Holder holder) {
     User user = holder.user();
-    Set<String> history = new TreeSet<>(CredentialRules.history(state, user.name()).ids());
+
     for (Credential offered : holder.credentials()) {
       Optional<Credential> known = Optional.ofNullable(byId.get(offered.id()));
       if (!offered.isValidAt(nowMillis)
           || offered.createdAtMillis() <= holder.revokedAtMillis()
-          || history.contains(offered.id())
+          || (known.isEmpty() && CredentialRules.wasRevoked(state, offered))
           || revokedIds.contains(offered.id())
           || known.filter(it -> !it.key().equals(offered.key())).isPresent()
           || !settled.add(offered.id())
@@ -168,7 +172,8 @@ public final class CredentialImportPlanner {
         holder
             .provider()
             .map(it ->
-                new ImportedProviderAccount(user.name(), it.person(), it.standing(), sources));
+                new ImportedProviderAccount(
+                    user.name(), it.person(), it.standing(), sources, it.validUntilMillis()));
     if (!next.equals(known)
         || known.flatMap(it -> ImportCredentials.unrenewedLease(state, it)).isPresent()) {
       steps.add(new ImportCredentials.Standing(user.name(), next));

@@ -6,7 +6,9 @@ import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.withdrawal.AccessFact;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.withdrawal.WithdrawalLog;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -16,12 +18,8 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Logic shared by the commands that create and revoke credentials.
 public final class CredentialRules {
@@ -87,8 +85,9 @@ public final class CredentialRules {
         .orElseThrow(() -> RejectedException.notFound("No such namespace: " + name));
   }
 
-  /// Returns the caller's device, if it has one. Fails if that was revoked during the request, so
-  /// that nothing escapes a revocation and two administrators cannot revoke each other.
+  /// Returns the caller's device or browser session, if it has one. Fails if that was revoked
+  /// during the request, so that nothing escapes a revocation and two administrators cannot revoke
+  /// each other.
   static Optional<Credential> requireDevice(Overlay state, Caller caller, String id)
       throws RejectedException {
     if (id.isEmpty()) {
@@ -96,41 +95,40 @@ public final class CredentialRules {
     }
     String user = caller.principal().substring(caller.principal().indexOf('/') + 1);
     return Optional.of(
-        state
-            .get(Credential.key(CredentialKind.DEVICE, Role.USER, user, id))
+        deviceOrSession(state, user, id)
             .orElseThrow(() -> RejectedException.notPermitted("This device was revoked")));
   }
 
-  /// Records a deliberate revocation of a user's credentials for mirror partners. Local tokens and
-  /// sessions are too numerous; a partner drops them when they are no longer exported.
-  static void remember(Overlay state, String user, List<Credential> revoked, long nowMillis) {
-    List<Credential> lasting =
-        revoked.stream()
-            .filter(it -> it.role().isUser())
-            .filter(it ->
-                !it.origin().equals(CredentialOrigin.LOCAL)
-                    || (it.kind() != CredentialKind.TOKEN && it.kind() != CredentialKind.SESSION))
-            .toList();
-    if (!lasting.isEmpty()) {
-      state.put(history(state, user).with(lasting, nowMillis));
+  static Optional<Credential> deviceOrSession(StateReader state, String user, String id) {
+    return state
+        .get(Credential.key(CredentialKind.DEVICE, Role.USER, user, id))
+        .or(() -> state.get(Credential.key(CredentialKind.SESSION, Role.USER, user, id)));
+  }
+
+  /// Records revocations for mirror partners until the cluster has a withdrawal log. Local tokens
+  /// and sessions are too numerous; a partner drops them when they are no longer exported.
+  static void remember(Overlay state, List<Credential> revoked, long nowMillis) {
+    if (WithdrawalLog.isEnabled(state)) {
+      return;
     }
+    revoked.stream()
+        .filter(it -> it.role().isUser())
+        .filter(it ->
+            !it.origin().equals(CredentialOrigin.LOCAL)
+                || (it.kind() != CredentialKind.TOKEN && it.kind() != CredentialKind.SESSION))
+        .forEach(it -> state.put(history(state, it.name()).with(List.of(it), nowMillis)));
+  }
+
+  /// Returns whether a credential was revoked, so that no mirror partner may bring it back.
+  static boolean wasRevoked(StateReader state, Credential credential) {
+    var subject = AccessFact.CredentialEnded.subjectOf(credential.id(), credential.holder());
+    return WithdrawalLog.latest(state, subject).isPresent()
+        || history(state, credential.name()).entries().stream()
+            .anyMatch(it -> it.id().equals(credential.id()));
   }
 
   public static RevocationHistory history(StateReader state, String user) {
     return state.get(RevocationHistory.key(user)).orElseGet(() -> RevocationHistory.empty(user));
-  }
-
-  /// Revokes a credential and what was created from it, here and at mirror partners.
-  static void revokeWithDependents(Overlay state, Credential credential, long nowMillis) {
-    var dependents = RevokeCredential.Dependents.of(state, credential);
-    Map<String, List<Credential>> byUser = new TreeMap<>();
-    for (Credential row :
-        Stream.concat(Stream.of(credential), dependents.credentials().stream()).toList()) {
-      revoke(state, row, nowMillis);
-      byUser.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row);
-    }
-    byUser.forEach((user, rows) -> remember(state, user, rows, nowMillis));
-    dependents.invitations().forEach(it -> state.delete(it.key()));
   }
 
   /// Revokes one credential, and deletes old revocations whose certificates have all expired.

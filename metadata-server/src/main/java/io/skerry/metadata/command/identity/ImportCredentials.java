@@ -63,7 +63,9 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
         case Revoke it ->
             state
                 .get(it.key())
-                .ifPresent(row -> CredentialRules.revokeWithDependents(state, row, nowMillis));
+                .ifPresent(row ->
+                    new CredentialTree(state)
+                        .end(state, CredentialTree.revocation(row, ""), nowMillis));
         case Used it -> {
           var _ = new RecordActivity(List.of(it.activity())).execute(state);
         }
@@ -81,7 +83,7 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
                 it.uid() == step.user().uid()
                     && it.revokedAtMillis() == step.user().revokedAtMillis())
             .isEmpty()
-        || CredentialRules.history(state, offered.name()).ids().contains(offered.id())) {
+        || CredentialRules.wasRevoked(state, offered)) {
       return;
     }
     Optional<Credential> known = state.get(offered.key());
@@ -146,7 +148,9 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
     Map<Integer, String> sources = new TreeMap<>();
     known.ifPresent(it -> sources.putAll(it.sources()));
     sources.putAll(next.sources());
-    state.put(new ImportedProviderAccount(next.user(), next.person(), next.standing(), sources));
+    state.put(
+        new ImportedProviderAccount(
+            next.user(), next.person(), next.standing(), sources, next.validUntilMillis()));
   }
 
   /// Returns a local lease that would expire although the partner confirms the user.

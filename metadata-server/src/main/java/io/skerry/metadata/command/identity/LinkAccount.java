@@ -19,6 +19,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ProviderSettings;
 import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,10 @@ public record LinkAccount(long nowMillis, Caller caller, String name, String sub
     }
     Optional<ProviderAccount> current = ProviderAccounts.of(state, name);
     Optional<ImportedProviderAccount> imported = state.get(ImportedProviderAccount.key(name));
-    imported.ifPresent(it -> state.put(it.with(ProviderAccount.Standing.ADMITTED)));
+    long until = nowMillis + ProviderSettings.MAX_LEASE.toMillis();
+    imported
+        .map(it -> it.validUntilMillis() == 0 ? it : it.validUntil(until))
+        .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.ADMITTED)));
     if (imported.isPresent() && current.isEmpty() && subject.isEmpty()) {
       return Outcome.done();
     }

@@ -76,6 +76,16 @@ public final class ProviderAccounts {
         .ifPresent(user -> state.put(user.withGroups(gids)));
   }
 
+  /// Keeps a user from signing in until an administrator links the account again.
+  static void block(Overlay state, String user) throws RejectedException {
+    for (ProviderAccount account : of(state, user).stream().toList()) {
+      put(state, account.with(ProviderAccount.Standing.BLOCKED, ProviderAccount.Lease.NONE));
+    }
+    state
+        .get(ImportedProviderAccount.key(user))
+        .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.BLOCKED)));
+  }
+
   /// Puts an imported user under this cluster's provider, with one lease in which to sign in.
   static ProviderAccount linked(ImportedProviderAccount imported, long nowMillis) {
     return new ProviderAccount(

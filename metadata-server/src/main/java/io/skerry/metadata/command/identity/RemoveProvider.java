@@ -35,10 +35,14 @@ public record RemoveProvider(Caller caller) implements ClientCommand {
       throw notPermitted(
           "This would suspend your own account; run the command as a local administrator");
     }
+    remove(state);
+    return Outcome.done();
+  }
+
+  static void remove(Overlay state) throws RejectedException {
     state.delete(IdentityProvider.singletonKey());
     for (ProviderAccount account : state.scanAll(ProviderAccount.all())) {
       ProviderAccounts.put(state, account.with(account.standing(), ProviderAccount.Lease.NONE));
     }
-    return Outcome.done();
   }
 }

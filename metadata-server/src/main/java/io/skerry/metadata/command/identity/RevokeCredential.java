@@ -7,58 +7,24 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.Credential;
-import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
-import java.util.List;
 import java.util.Optional;
 
-/// Revokes a credential and all certificates issued for it. Revoking a device also revokes the
-/// access tokens, S3 keys and unused join tokens that were created from it.
+/// Revokes a credential, all certificates issued for it, and its [dependents][CredentialTree]. The
+/// caller's own device or session is spared, or replacing a lost first device would lock its user
+/// out.
 ///
-/// @param callerDevice ID of the caller's device; empty if it has none
+/// @param callerDevice ID of the caller's device or browser session; empty if it has none
 /// @param target empty if the handler found no credential that the caller may revoke
 public record RevokeCredential(
     long nowMillis, Caller caller, String callerDevice, Optional<RowKey<Credential>> target)
     implements ClientCommand {
-
-  /// What was created from a device.
-  ///
-  /// @param credentials access tokens and S3 keys
-  /// @param invitations unused join tokens
-  /// @param devices those that joined by its invitation. They stay valid; otherwise the loss of an
-  ///   administrator's laptop would lock out every user.
-  public record Dependents(
-      List<Credential> credentials, List<Token> invitations, List<Credential> devices) {
-    public static Dependents of(StateReader state, Credential creator) {
-      if (creator.kind() != CredentialKind.DEVICE) {
-        // A token names only the device behind a session, so this covers the user's other sessions.
-        List<Token> invitations =
-            state.scanAll(Token.all()).stream()
-                .filter(it -> creator.kind() == CredentialKind.SESSION && it.use().isEmpty())
-                .filter(it -> it.role().isUser() && it.name().equals(creator.name()))
-                .filter(it -> it.terms().createdBy().equals(creator.terms().createdBy()))
-                .toList();
-        return new Dependents(List.of(), invitations, List.of());
-      }
-      List<Credential> created =
-          state.scanAll(Credential.all()).stream()
-              .filter(it -> it.terms().createdBy().equals(creator.id()))
-              .toList();
-      return new Dependents(
-          created.stream().filter(it -> it.kind() != CredentialKind.DEVICE).toList(),
-          state.scanAll(Token.all()).stream()
-              .filter(it -> it.use().isEmpty() && it.terms().createdBy().equals(creator.id()))
-              .toList(),
-          created.stream().filter(it -> it.kind() == CredentialKind.DEVICE).toList());
-    }
-  }
 
   @Override
   public CommandProperties properties() {
@@ -79,12 +45,15 @@ public record RevokeCredential(
       Permissions.requireSuperuser(caller);
     }
     var _ = CredentialRules.requireDevice(state, caller, callerDevice);
-    if (credential.role() == Role.ADMIN && credential.id().equals(callerDevice)) {
+    if (credential.role() == Role.ADMIN
+        && credential.kind() == CredentialKind.DEVICE
+        && credential.id().equals(callerDevice)) {
       throw RejectedException.notPermitted(
           "An administrator cannot revoke the device in use, which may be the last; run the command"
               + " on another administrator's device");
     }
-    CredentialRules.revokeWithDependents(state, credential, nowMillis);
+    new CredentialTree(state)
+        .end(state, CredentialTree.revocation(credential, callerDevice), nowMillis);
     return Outcome.done();
   }
 }

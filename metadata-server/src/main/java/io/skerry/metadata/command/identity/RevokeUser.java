@@ -9,8 +9,6 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
-import io.skerry.metadata.model.account.ImportedProviderAccount;
-import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.mirror.SyncJob;
@@ -54,24 +52,24 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     String name = user.name();
     long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(revokedAtMillis));
-    for (ProviderAccount account : ProviderAccounts.of(state, name).stream().toList()) {
-      ProviderAccounts.put(
-          state, account.with(ProviderAccount.Standing.BLOCKED, ProviderAccount.Lease.NONE));
+    ProviderAccounts.block(state, name);
+    cancelInvitations(state, name);
+    for (CredentialKind kind : CredentialKind.values()) {
+      List<Credential> revoked = state.scanAll(Credential.of(kind, name));
+      revoked.forEach(row -> state.delete(row.key()));
+      CredentialRules.remember(state, revoked, nowMillis);
     }
+
+    state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
+    return revokedAtMillis;
+  }
+
+  /// Deletes the join tokens of a user or a mirror identity.
+  public static void cancelInvitations(Overlay state, String name) {
     for (Token token : state.scanAll(Token.all())) {
       if (!token.role().isServer() && token.role() != Role.GATEWAY && token.name().equals(name)) {
         state.delete(token.key());
       }
     }
-    for (CredentialKind kind : CredentialKind.values()) {
-      List<Credential> revoked = state.scanAll(Credential.of(kind, name));
-      revoked.forEach(row -> state.delete(row.key()));
-      CredentialRules.remember(state, name, revoked, nowMillis);
-    }
-    state
-        .get(ImportedProviderAccount.key(name))
-        .ifPresent(it -> state.put(it.with(ProviderAccount.Standing.BLOCKED)));
-    state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
-    return revokedAtMillis;
   }
 }

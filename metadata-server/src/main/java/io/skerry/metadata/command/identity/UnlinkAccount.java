@@ -43,6 +43,13 @@ public record UnlinkAccount(long nowMillis, Caller caller, String name) implemen
     if (caller.principal().endsWith("/" + name)) {
       throw notPermitted("You cannot unlink your own account");
     }
+    unlink(state, account, nowMillis);
+    return Outcome.done();
+  }
+
+  static void unlink(Overlay state, ProviderAccount account, long nowMillis)
+      throws RejectedException {
+    String name = account.user();
     ProviderAccounts.put(state, account.with(account.standing(), ProviderAccount.Lease.NONE));
     state.delete(account.key());
     for (CredentialKind kind : CredentialKind.values()) {
@@ -53,6 +60,5 @@ public record UnlinkAccount(long nowMillis, Caller caller, String name) implemen
     state.scanAll(Token.all()).stream()
         .filter(it -> it.name().equals(name) && it.role().isUser() && it.role() != Role.USER)
         .forEach(it -> state.delete(it.key()));
-    return Outcome.done();
   }
 }

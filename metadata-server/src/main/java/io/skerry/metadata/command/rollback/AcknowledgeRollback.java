@@ -16,7 +16,7 @@ import java.util.List;
 
 /// Accepts the loss that a rollback caused and resumes garbage collection.
 ///
-/// @param force whether to give up the revocations that have not been repeated
+/// @param force whether to give up the key changes that have not been repeated
 public record AcknowledgeRollback(long nowMillis, Caller caller, boolean force)
     implements ClientCommand {
   @Override
@@ -33,12 +33,13 @@ public record AcknowledgeRollback(long nowMillis, Caller caller, boolean force)
     }
     if (!row.lost().isEmpty() && !force) {
       throw RejectedException.invalid(
-          ("The rollback undid revocations that have not been repeated, such as: %s. Repeat those"
+          ("The rollback undid key changes that have not been repeated, such as: %s. Repeat those"
                   + " that skerry health lists, or add --force if they no longer apply")
               .formatted(row.lost().getFirst().remedy()));
     }
     List<RevocationEntry> settled = row.settle(_ -> true).settled();
-    state.put(new Rollback(row.detectedMillis(), nowMillis, List.of(), List.of(), settled));
+    state.put(
+        new Rollback(row.detectedMillis(), nowMillis, List.of(), List.of(), settled, row.gaps()));
     return Outcome.done();
   }
 }

@@ -3,7 +3,6 @@ package io.skerry.metadata.command.rollback;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
-import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -40,7 +39,7 @@ public record RecordLostBackup(long nowMillis, int store, long id, long createdM
         nowMillis,
         "an external store has newer backups, which an acknowledgement deletes",
         createdMillis,
-        RecentRevocations.NONE,
+        RecordRollback.Loss.SUPPLIED,
         List.of(new Counter(Counter.Kind.BACKUP, 0, id)));
   }
 }

@@ -2,14 +2,12 @@ package io.skerry.metadata.command.rollback;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.rollback.RecentRevocations;
-import io.skerry.metadata.model.rollback.RevocationEntry;
+import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.rules.withdrawal.WithdrawalLog;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,20 +16,22 @@ import java.util.stream.Stream;
 ///
 /// @param evidence one sentence that names the witness
 /// @param provedMillis when the lost state existed
-/// @param witnessed the revocations that the lost state contained
 /// @param issued the IDs to skip, because the lost state may have issued them. These are the ones
 ///   that people see, which the ID clock would make too long.
 public record RecordRollback(
-    long nowMillis,
-    String evidence,
-    long provedMillis,
-    RecentRevocations witnessed,
-    List<Counter> issued)
+    long nowMillis, String evidence, long provedMillis, Loss loss, List<Counter> issued)
     implements Command {
   static final int MAX_EVIDENCE = 8;
 
-  static final String OVERFLOW =
-      "review all users, roles and credentials: more revocations were lost than a witness keeps";
+  /// What the proof says about lost withdrawals.
+  public enum Loss {
+    /// There are none.
+    NONE,
+    /// The witness supplies them, if the cluster keeps a withdrawal log.
+    SUPPLIED,
+    /// There may be any.
+    UNKNOWN
+  }
 
   @Override
   public Outcome execute(Overlay state) {
@@ -53,58 +53,25 @@ public record RecordRollback(
 
   private Rollback next(StateReader state) {
     Rollback row = state.rollback();
-    List<String> all = new ArrayList<>(row.evidence());
-    if (provedMillis > row.acknowledgedMillis()
-        && all.size() < MAX_EVIDENCE
-        && !all.contains(evidence)) {
-      all.add(evidence);
+    if (provedMillis <= row.acknowledgedMillis()
+        || row.evidence().size() >= MAX_EVIDENCE
+        || row.evidence().contains(evidence)) {
+      return row;
     }
-    boolean first = row.evidence().isEmpty() && !all.isEmpty();
-    return new Rollback(
-        first ? nowMillis : row.detectedMillis(),
-        row.acknowledgedMillis(),
-        all,
-        toRepeat(state),
-        row.settled());
-  }
-
-  /// Adds the witnessed revocations to the listed ones, and drops those that a later one replaces.
-  private List<RevocationEntry> toRepeat(StateReader state) {
-    Rollback row = state.rollback();
-    List<RevocationEntry> known = new ArrayList<>(witnessed.entries());
-    known.addAll(row.lost());
-    // Numbers repeat after a rollback, so those of an earlier one must not count.
-    row.settled().stream()
-        .filter(
-            it -> witnessed.entries().stream().anyMatch(seen -> seen.timeline() == it.timeline()))
-        .forEach(known::add);
-    return Stream.concat(row.lost().stream(), unmatched(state).stream())
-        .distinct()
-        .filter(it -> known.stream().noneMatch(later -> later.supersedes(it)))
-        .filter(it -> !row.settled().contains(it))
-        .limit(Rollback.MAX_LOST)
-        .sorted(Comparator.comparingLong(RevocationEntry::number))
-        .toList();
-  }
-
-  /// Returns the witnessed revocations that this history has neither made nor repeated.
-  private List<RevocationEntry> unmatched(StateReader state) {
-    List<RevocationEntry> own = state.recentRevocations().entries();
-    List<RevocationEntry> lost = new ArrayList<>(witnessed.entries());
-    lost.removeAll(own);
-    if (lost.isEmpty()) {
-      return lost;
+    var next =
+        new Rollback(
+            row.evidence().isEmpty() ? nowMillis : row.detectedMillis(),
+            row.acknowledgedMillis(),
+            Stream.concat(row.evidence().stream(), Stream.of(evidence)).toList(),
+            row.lost(),
+            row.settled(),
+            row.gaps());
+    if (loss != Loss.NONE && !WithdrawalLog.isEnabled(state)) {
+      return next.withGap(
+          LogGap.unrecorded("the disks were rolled back before the upgrade was finalized"));
     }
-    long first = lost.getFirst().number();
-    for (boolean administrative : List.of(true, false)) {
-      List<RevocationEntry> kind = witnessed.ofKind(administrative);
-      if (kind.size() == RecentRevocations.MAX_PER_KIND && lost.contains(kind.getFirst())) {
-        lost.add(new RevocationEntry(kind.getFirst().timeline(), 0, true, OVERFLOW));
-      }
-    }
-    own.stream()
-        .filter(it -> it.number() >= first && !witnessed.entries().contains(it))
-        .forEach(repeated -> lost.removeIf(it -> it.remedy().equals(repeated.remedy())));
-    return lost;
+    return loss == Loss.UNKNOWN
+        ? next.withGap(LogGap.after(WithdrawalLog.head(state), evidence))
+        : next;
   }
 }

@@ -153,7 +153,10 @@ public record Credential(
   }
 
   public Credential withOrigin(CredentialOrigin origin) {
-    var changed = new CredentialTerms(terms.note(), terms.scope(), terms.createdBy(), origin);
+    return withTerms(new CredentialTerms(terms.note(), terms.scope(), terms.createdBy(), origin));
+  }
+
+  public Credential withTerms(CredentialTerms changed) {
     return new Credential(id, role, name, createdAtMillis, expiresAtMillis, changed, detail);
   }
 
@@ -185,6 +188,10 @@ public record Credential(
 
   public static RowRange<Credential> all() {
     return RowRange.all(Table.CREDENTIAL);
+  }
+
+  public String holder() {
+    return holder(role, name);
   }
 
   /// Returns a user's name, or `gateway/NAME`, since a gateway may have the same name as a user.

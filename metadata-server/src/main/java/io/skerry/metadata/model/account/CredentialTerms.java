@@ -6,7 +6,8 @@ import io.skerry.proto.types.TokenScope;
 ///
 /// @param note a description for listings
 /// @param scope the subset of the user's permissions that the credential grants
-/// @param createdBy ID of the creator's device; empty if it had none
+/// @param createdBy ID of the device or browser session from which it was created, or of the
+///   nearest ancestor that remains; empty if there is none
 public record CredentialTerms(
     String note, TokenScope scope, String createdBy, CredentialOrigin origin) {
   /// No description, restriction or creator.
@@ -15,6 +16,10 @@ public record CredentialTerms(
   /// Creates the terms of a local credential.
   public CredentialTerms(String note, TokenScope scope, String createdBy) {
     this(note, scope, createdBy, CredentialOrigin.LOCAL);
+  }
+
+  public CredentialTerms withCreator(String id) {
+    return new CredentialTerms(note, scope, id, origin);
   }
 
   /// Returns these terms, with a description if they have none.

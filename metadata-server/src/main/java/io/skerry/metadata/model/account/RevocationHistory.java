@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The credentials of a user that were revoked, so that no mirror partner brings them back, and
-/// partners revoke them too (ADR 0053). Unlike a [RevokedCredential], an entry remains until the
-/// credential itself would have expired.
+/// The credentials of a user that were revoked before the cluster had a withdrawal log, so that no
+/// mirror partner brings them back, and partners revoke them too (ADR 0053). Unlike a
+/// [RevokedCredential], an entry remains until the credential itself would have expired.
 ///
 /// @param entries in the order in which they are dropped at the limit
 public record RevocationHistory(String user, List<Entry> entries) implements Row {

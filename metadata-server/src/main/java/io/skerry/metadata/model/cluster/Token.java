@@ -90,6 +90,15 @@ public record Token(
         : Optional.of(Credential.key(CredentialKind.DEVICE, role, name, deviceId()));
   }
 
+  /// See [Credential#holder(Role, String)].
+  public String holder() {
+    return Credential.holder(role, name);
+  }
+
+  public Token withTerms(CredentialTerms changed) {
+    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, changed);
+  }
+
   public String deviceId() {
     return Credential.idOf(HexFormat.of().formatHex(hash));
   }

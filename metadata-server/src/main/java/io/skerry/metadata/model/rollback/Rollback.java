@@ -9,22 +9,25 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// What witnesses have proved about rollbacks. Stored in the root group. Times are epoch
-/// milliseconds.
+/// What witnesses have proved about rollbacks, and what a rollback or a restore leaves for an
+/// administrator to do. Stored in the root group. Times are epoch milliseconds.
 ///
 /// @param detectedMillis when the latest rollback was first proved
 /// @param acknowledgedMillis evidence up to this time no longer pauses garbage collection
 /// @param evidence one sentence for each witness; empty once it is acknowledged
-/// @param lost the revocations that have yet to be repeated
-/// @param settled lost revocations that were repeated or acknowledged, and are not reported again
+/// @param lost the changes that cannot be replayed and have yet to be repeated
+/// @param settled lost changes that were repeated or acknowledged, and are not reported again
+/// @param gaps why the accounts need a review; at most one for each timeline
 public record Rollback(
     long detectedMillis,
     long acknowledgedMillis,
     List<String> evidence,
     List<RevocationEntry> lost,
-    List<RevocationEntry> settled)
+    List<RevocationEntry> settled,
+    List<LogGap> gaps)
     implements Row {
-  public static final Rollback NONE = new Rollback(0, 0, List.of(), List.of(), List.of());
+  public static final Rollback NONE =
+      new Rollback(0, 0, List.of(), List.of(), List.of(), List.of());
 
   /// The limit for `lost`. `settled` keeps twice as many.
   public static final int MAX_LOST = 256;
@@ -33,6 +36,7 @@ public record Rollback(
     evidence = List.copyOf(evidence);
     lost = List.copyOf(lost);
     settled = List.copyOf(settled);
+    gaps = List.copyOf(gaps);
   }
 
   public boolean pausesGarbageCollection() {
@@ -43,7 +47,25 @@ public record Rollback(
     return job == Job.GC && pausesGarbageCollection();
   }
 
-  /// Returns a copy in which the matching lost revocations are settled.
+  /// Returns whether only administrators have access until they have reviewed the accounts.
+  public boolean needsReview() {
+    return !gaps.isEmpty();
+  }
+
+  /// Returns whether a change is listed as lost, or has been.
+  public boolean knows(RevocationEntry change) {
+    return lost.contains(change) || settled.contains(change);
+  }
+
+  /// Returns a copy that lists a change as lost, unless it [is known][#knows].
+  public Rollback withLost(RevocationEntry change) {
+    List<RevocationEntry> more = Stream.concat(lost.stream(), Stream.of(change)).toList();
+    return knows(change) || more.size() > MAX_LOST
+        ? this
+        : new Rollback(detectedMillis, acknowledgedMillis, evidence, more, settled, gaps);
+  }
+
+  /// Returns a copy in which the matching lost changes are settled.
   public Rollback settle(Predicate<RevocationEntry> done) {
     List<RevocationEntry> all =
         Stream.concat(settled.stream(), lost.stream().filter(done)).toList();
@@ -52,7 +74,21 @@ public record Rollback(
         acknowledgedMillis,
         evidence,
         lost.stream().filter(done.negate()).toList(),
-        all.subList(Math.max(0, all.size() - 2 * MAX_LOST), all.size()));
+        all.subList(Math.max(0, all.size() - 2 * MAX_LOST), all.size()),
+        gaps);
+  }
+
+  /// Returns a copy with a gap, unless one in the same timeline extends at least as far.
+  public Rollback withGap(LogGap gap) {
+    Predicate<LogGap> same = it -> it.position().timeline() == gap.position().timeline();
+    return gaps.stream()
+            .anyMatch(same.and(it -> it.position().sequence() >= gap.position().sequence()))
+        ? this
+        : withGaps(Stream.concat(gaps.stream().filter(same.negate()), Stream.of(gap)).toList());
+  }
+
+  public Rollback withGaps(List<LogGap> changed) {
+    return new Rollback(detectedMillis, acknowledgedMillis, evidence, lost, settled, changed);
   }
 
   public static RowKey<Rollback> singletonKey() {

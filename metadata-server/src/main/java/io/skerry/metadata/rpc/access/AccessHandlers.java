@@ -45,6 +45,8 @@ public final class AccessHandlers implements BindableService {
             AccessServiceGrpc.getImportAccessMethod(),
             it -> exclusively(importing, it.getLink(), link -> importer.apply(link, it)))
         .unary(AccessServiceGrpc.getListAccountIdsMethod(), this::listIds)
+        .unary(AccessServiceGrpc.getExportWithdrawalsMethod(), new WithdrawalCalls(shared)::export)
+        .unary(AccessServiceGrpc.getImportWithdrawalsMethod(), new WithdrawalCalls(shared)::apply)
         .unary(AccessServiceGrpc.getAdoptAccountsMethod(), new AdoptionCalls(shared)::adopt)
         .build();
   }

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.CarriedCredentialInfo;
 import io.skerry.proto.rpc.CarriedProviderInfo;
 import io.skerry.proto.rpc.CredentialHolderInfo;
 import io.skerry.proto.types.CredentialKind;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
@@ -159,7 +160,7 @@ final class CredentialDecoder {
         detail);
   }
 
-  private static CredentialImportPlanner.ProviderClaim claim(CarriedProviderInfo info) {
+  private CredentialImportPlanner.ProviderClaim claim(CarriedProviderInfo info) {
     if (!ProviderAccount.Person.isValidSubject(info.getIssuer())
         || !ProviderAccount.Person.isValidSubject(info.getSubject())) {
       throw new IllegalArgumentException("malformed provider account");
@@ -167,6 +168,7 @@ final class CredentialDecoder {
     return new CredentialImportPlanner.ProviderClaim(
         new ProviderAccount.Person(info.getIssuer(), info.getSubject()),
         ProviderAccount.Standing.ofNumber(info.getStanding()),
-        info.getRevokedAtMillis());
+        info.getRevokedAtMillis(),
+        rows.formatLevel() < FormatLevel.RELEASE_0_2 ? 0 : info.getValidUntilMillis());
   }
 }

@@ -243,6 +243,10 @@ final class CredentialExport {
                 && rows.suspension(Role.USER, user.name(), nowMillis).isPresent()
             ? ProviderAccount.Standing.NOT_ADMITTED
             : stored;
+    long validUntilMillis =
+        own.flatMap(it -> rows.provider().map(it::validUntilMillis))
+            .or(() -> imported.map(ImportedProviderAccount::validUntilMillis))
+            .orElse(0L);
     return own.map(ProviderAccount::person)
         .or(() -> imported.map(ImportedProviderAccount::person))
         .map(person ->
@@ -250,6 +254,7 @@ final class CredentialExport {
                 .setIssuer(person.issuer())
                 .setSubject(person.subject())
                 .setStanding(standing.number())
+                .setValidUntilMillis(validUntilMillis)
                 .setRevokedAtMillis(rows.originalRevocationMillis(user))
                 .build());
   }

@@ -93,10 +93,14 @@ final class RevocationCheck {
                 "the %s of %s was revoked".formatted(it.kind().noun(), holder)));
   }
 
-  /// Returns the error for a certificate whose account the identity provider does not confirm at
-  /// present. Unlike a revocation this can end, so a stale snapshot may be wrong.
+  /// Returns the error for a certificate whose account is not admitted at present. Unlike a
+  /// revocation this can end, so a stale snapshot may be wrong.
   static Optional<RpcException> suspension(RootGroupSnapshot rows, PeerCertificate certificate) {
     PeerIdentity identity = certificate.identity().orElseThrow();
+    if (rows.awaitsReplay(identity.role())) {
+      return Optional.of(
+          RpcException.retry("the server is checking its external stores for withdrawn access"));
+    }
     return rows.suspension(identity.role(), identity.name(), System.currentTimeMillis())
         .map(reason -> RpcException.beforeDeduplication(ErrorCode.SUSPENDED, reason));
   }

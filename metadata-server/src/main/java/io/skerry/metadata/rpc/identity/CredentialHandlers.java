@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.identity;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateCredential;
+import io.skerry.metadata.command.identity.CredentialTree;
 import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.RowKey;
@@ -352,10 +353,7 @@ public final class CredentialHandlers implements BindableService {
         caller,
         request.getId(),
         new RevokeCredential(
-            mutations.nowMillis(),
-            caller,
-            RequestResolver.deviceId(),
-            target.map(Credential::key)));
+            mutations.nowMillis(), caller, personalId(), target.map(Credential::key)));
     reply.getRevokedList().forEach(info -> audit("RevokeCredential", info));
     return reply;
   }
@@ -370,7 +368,8 @@ public final class CredentialHandlers implements BindableService {
   }
 
   private RevokeCredentialReply report(GroupReplica root, Credential target) {
-    var dependents = calls.scan(root, view -> RevokeCredential.Dependents.of(view, target));
+    var revocation = CredentialTree.revocation(target, personalId());
+    var dependents = calls.scan(root, view -> new CredentialTree(view).dependents(revocation));
     long now = mutations.nowMillis();
     var reply = RevokeCredentialReply.newBuilder().addRevoked(info(target));
     dependents.credentials().stream()
@@ -379,7 +378,7 @@ public final class CredentialHandlers implements BindableService {
     dependents.invitations().stream()
         .filter(it -> it.expiresAtMillis() > now)
         .forEach(it -> reply.addInvitations(it.role().label() + '/' + it.name()));
-    dependents.devices().forEach(it -> reply.addInvitedDevices(info(it)));
+    dependents.remaining().forEach(it -> reply.addInvitedDevices(info(it)));
     return reply.addAllMirrorWarnings(mirrorWarnings().ofRevocation(target)).build();
   }
 
@@ -430,6 +429,11 @@ public final class CredentialHandlers implements BindableService {
                 || own.id().equals(row.terms().createdBy())
                 || own.scope().manages(row.terms().scope()))
         .orElse(true);
+  }
+
+  /// Returns the ID of the caller's device or browser session, or an empty string if it has none.
+  private static String personalId() {
+    return RequestResolver.credential().filter(it -> it.isPersonal()).map(it -> it.id()).orElse("");
   }
 
   private static boolean isShortLived() {

@@ -11,6 +11,7 @@ import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.proto.rpc.CheckAccountChangeRequest;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.Peer;
 import io.skerry.proto.types.PosixId;
@@ -22,15 +23,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Finds the sites at which a change to an account does not take effect, or does not last (ADR
-/// 0053). Accounts and credentials flow only with the data, so a change at a replica does not reach
-/// the primary, and an account's home undoes what widens it elsewhere ([AccountUpdate]).
+/// 0053). Accounts and credentials flow only with the data, so only a withdrawal at a replica
+/// reaches the primary, and an account's home undoes what widens it elsewhere ([AccountUpdate]).
 final class MirrorWarnings {
   /// This cluster's side of a link to another cluster.
   record Link(Namespace namespace, MirrorConfig config) {}
+
+  private static final String ADD_DEVICE = "user invite --add-device";
 
   private final RootGroupSnapshot rows;
   private final List<Link> links;
@@ -45,8 +49,7 @@ final class MirrorWarnings {
     return switch (change.getKind()) {
       case CREATE_USER -> creation(change, name, "user create");
       case INVITE_USER ->
-          creation(
-              change, name, user(name).isPresent() ? "user invite --add-device" : "user invite");
+          creation(change, name, user(name).isPresent() ? ADD_DEVICE : "user invite");
       case CREATE_TOKEN -> creation(change, name, "token create access");
       case CREATE_S3_KEY -> creation(change, name, "s3 key create");
       case BIND_WORKLOAD -> creation(change, name, "workload bind");
@@ -54,9 +57,14 @@ final class MirrorWarnings {
       case UNLINK_USER -> membership(name, manualGroups(name), List.of());
       case SET_IMPERSONATION ->
           impersonation(name, change.getRangesList().stream().map(RequestMapper::range).toList());
-      case REVOKE_USER -> removal(user(name), "user revoke");
-      case DELETE_USER -> removal(user(name), "user delete");
-      case DELETE_GROUP -> removal(group(name), "group delete --remove-members");
+      case REVOKE_USER ->
+          carriesWithdrawals()
+              ? List.of()
+              : removal(user(name), it -> ShellCommand.of("skerry user revoke %s", it));
+      case DELETE_USER -> removal(user(name), it -> ShellCommand.of("skerry user delete %s", it));
+      case DELETE_GROUP ->
+          removal(
+              group(name), it -> ShellCommand.of("skerry group delete %s --remove-members", it));
       case KIND_UNSPECIFIED, UNRECOGNIZED -> List.of();
     };
   }
@@ -72,7 +80,8 @@ final class MirrorWarnings {
           case WORKLOAD -> "workload";
         };
     return primaries(it ->
-            target.role().isUser()
+            !carriesWithdrawals()
+                && target.role().isUser()
                 && target.terms().scope().covers(it.namespace().name())
                 && target.origin().covers(it.namespace().id()))
         .map(peer ->
@@ -100,9 +109,7 @@ final class MirrorWarnings {
                 .formatted(
                     peer.siteName(),
                     peer.siteName(),
-                    ShellCommand.of(
-                        "skerry %s %s",
-                        words(command), user(name).map(it -> it.origin().name()).orElse(name)),
+                    advice(command, user(name).map(it -> it.origin().name()).orElse(name)),
                     user(name).map(it -> ambiguity(peer, it)).orElse("")))
         .toList();
   }
@@ -125,7 +132,10 @@ final class MirrorWarnings {
     List<String> added = after.stream().filter(it -> !before.contains(it)).toList();
     return repetition(
         user(name),
-        peer -> !namesAt(peer, before).equals(namesAt(peer, after)),
+        peer ->
+            carriesWithdrawals()
+                ? !namesAt(peer, added).isEmpty()
+                : !namesAt(peer, before).equals(namesAt(peer, after)),
         peer ->
             added.stream()
                 .flatMap(it -> group(it).stream())
@@ -152,12 +162,15 @@ final class MirrorWarnings {
                 .toString());
   }
 
-  private List<String> removal(Optional<LinkedAccount> account, String command) {
-    return repetition(
-        account,
-        _ -> true,
-        _ -> false,
-        (_, name) -> ShellCommand.of("skerry %s %s", words(command), name).toString());
+  private List<String> removal(
+      Optional<LinkedAccount> account, Function<String, ShellCommand> command) {
+    return repetition(account, _ -> true, _ -> false, (_, name) -> command.apply(name).toString());
+  }
+
+  private static ShellCommand advice(String command, String user) {
+    return command.equals(ADD_DEVICE)
+        ? ShellCommand.of("skerry user invite %s --add-device", user)
+        : ShellCommand.of("skerry %s %s", words(command), user);
   }
 
   private static List<String> words(String command) {
@@ -194,10 +207,17 @@ final class MirrorWarnings {
     return warnings;
   }
 
-  private static String notCarried(Peer peer) {
-    return ("this cluster is a replica of site %s, where the change has no effect until the roles"
-            + " change; run at %s: ")
-        .formatted(peer.siteName(), peer.siteName());
+  private boolean carriesWithdrawals() {
+    return rows.formatLevel() >= FormatLevel.RELEASE_0_2;
+  }
+
+  private String notCarried(Peer peer) {
+    return ("this cluster is a replica of site %s, where the change %s until the roles change;"
+            + " run at %s: ")
+        .formatted(
+            peer.siteName(),
+            carriesWithdrawals() ? "only ends credentials and memberships" : "has no effect",
+            peer.siteName());
   }
 
   /// Any link to a partner carries all accounts that were ever exchanged with it.

@@ -3,13 +3,16 @@ package io.skerry.metadata.rpc.rollback;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.metadata.codec.RollbackRows;
+import io.skerry.metadata.codec.WithdrawalRows;
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.rollback.RecordRollback;
+import io.skerry.metadata.command.withdrawal.RecordReplay;
+import io.skerry.metadata.command.withdrawal.ReplayWithdrawals;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.keys.Secret;
-import io.skerry.metadata.model.rollback.RecentRevocations;
 import io.skerry.metadata.model.rollback.RevocationEntry;
-import io.skerry.metadata.model.rollback.Rollback;
+import io.skerry.metadata.model.withdrawal.WithdrawalSegment;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -18,20 +21,24 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.rollback.RevocationRecorder;
+import io.skerry.metadata.rules.withdrawal.WithdrawalLog;
+import io.skerry.metadata.rules.withdrawal.WithdrawalRecorder;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.LogPosition;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.stored.ProgressClaim;
 import io.skerry.proto.stored.ProgressToken;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /// Issues progress tokens to witnesses, and records a rollback if one presents a token for a state
-/// that the cluster no longer includes. Tokens are encrypted, so that a witness can neither forge
-/// them nor read the revocations in them. Thread-safe.
+/// that the cluster no longer includes. It then replays the withdrawals in the token. Tokens are
+/// encrypted, so that a witness can neither forge nor read them. Thread-safe.
 ///
 /// A server that was rolled back to before a rotation of the MAC secret cannot decrypt a token, so
 /// a token also has the succession proofs of the earlier secrets. Only the proof of a server's
@@ -48,6 +55,11 @@ public final class ProgressTokens {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final KeyRing keys;
+
+  /// Every storage node renews its token each second, so only administrators get a long tail.
+  private final WithdrawalTail shortTail = new WithdrawalTail(8 << 10);
+
+  private final WithdrawalTail longTail = new WithdrawalTail(48 << 10);
 
   public ProgressTokens(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -81,6 +93,7 @@ public final class ProgressTokens {
     byte[] key = keys.progressTokenKey(KeyRing.signing(rows.macSecrets()));
     return ProgressToken.newBuilder()
         .setSealed(ProgressCipher.seal(key, current))
+        .setWithdrawalSequence(current.getWithdrawals().getTo().getSequence())
         .addAllSuccessionProofs(
             rows.macRotation().successionProofs().stream().map(ByteString::fromHex).toList())
         .build()
@@ -101,8 +114,11 @@ public final class ProgressTokens {
       try (View view = replica.appliedView()) {
         claim.addPositions(RollbackRows.message(LogPosition.of(view)));
         if (replica.group() == 0) {
+          if (WithdrawalLog.isEnabled(view)) {
+            boolean admin = RequestResolver.identity().role() == Role.ADMIN;
+            claim.setWithdrawals((admin ? longTail : shortTail).of(view));
+          }
           claim
-              .setRevocations(RollbackRows.message(view.recentRevocations()))
               .setLastAccountId(
                   Math.max(view.counter(Counter.Kind.UID, 0), view.counter(Counter.Kind.GID, 0)))
               .setLastNamespaceId(view.counter(Counter.Kind.NAMESPACE, 0));
@@ -118,15 +134,32 @@ public final class ProgressTokens {
       GroupReplica replica = resolver.replica(group);
       LogPosition position = RollbackRows.position(claim.getPositions(group));
       if (!GroupCalls.await(replica.includes(position), replica, CONFIRM_MILLIS)) {
+        RecordRollback.Loss loss = group == 0 ? replay(claim) : RecordRollback.Loss.NONE;
         record(
             "%s has proof of changes until %s"
                 .formatted(witness(), Instant.ofEpochSecond(claim.getIssuedMillis() / 1_000)),
             claim.getIssuedMillis(),
-            RollbackRows.recent(claim.getRevocations()),
+            loss,
             issuedIds(claim));
         return;
       }
     }
+  }
+
+  private RecordRollback.Loss replay(ProgressClaim claim) {
+    if (!claim.hasWithdrawals() || resolver.snapshot().formatLevel() < FormatLevel.RELEASE_0_2) {
+      return RecordRollback.Loss.UNKNOWN;
+    }
+    WithdrawalSegment tail = WithdrawalRows.segment(claim.getWithdrawals());
+    if (!resolver.groups().root().readApplied(view -> WithdrawalLog.includes(view, tail.to()))) {
+      ReplayWithdrawals.of(List.of(tail), mutations.nowMillis()).forEach(this::submit);
+      submit(new RecordReplay(witness(), List.of(tail), List.of(tail.to()), /* current= */ false));
+    }
+    return RecordRollback.Loss.SUPPLIED;
+  }
+
+  private void submit(Command command) {
+    mutations.submitWithoutSession(resolver.root(), Caller.SERVICE, command);
   }
 
   /// A user's primary group has the same number, so uids and gids skip alike.
@@ -144,14 +177,17 @@ public final class ProgressTokens {
             .anyMatch(it -> MessageDigest.isEqual(proof, it.toByteArray()))
         && resolver.linearizableSnapshot().newestMacSecret().version() == newest.version()) {
       // The proof has no time, so its entry is what keeps it from being used twice.
-      var entry = new RevocationEntry(-newest.version(), 0, true, RevocationRecorder.ROTATE_MAC);
-      Rollback known = resolver.snapshot().rollback();
-      if (!known.lost().contains(entry) && !known.settled().contains(entry)) {
+      var entry = new RevocationEntry(-newest.version(), 0, WithdrawalRecorder.ROTATE_MAC);
+      if (!resolver.snapshot().rollback().knows(entry)) {
         record(
-            witness() + " has proof of a later MAC secret, which hides the revocations that it saw",
+            witness() + " has proof of a later MAC secret, which hides the withdrawals that it saw",
             mutations.nowMillis(),
-            new RecentRevocations(List.of(entry)),
+            RecordRollback.Loss.UNKNOWN,
             List.of());
+        submit(state -> {
+          state.put(state.rollback().withLost(entry));
+          return Outcome.done();
+        });
       }
     }
   }
@@ -161,11 +197,10 @@ public final class ProgressTokens {
   }
 
   private void record(
-      String evidence, long provedMillis, RecentRevocations witnessed, List<Counter> issued) {
-    var command =
-        new RecordRollback(mutations.nowMillis(), evidence, provedMillis, witnessed, issued);
+      String evidence, long provedMillis, RecordRollback.Loss loss, List<Counter> issued) {
+    var command = new RecordRollback(mutations.nowMillis(), evidence, provedMillis, loss, issued);
     if (resolver.groups().root().readApplied(command::isNew)) {
-      mutations.submitWithoutSession(resolver.root(), Caller.SERVICE, command);
+      submit(command);
       Audit.record(witness(), "RecordRollback " + evidence, "done");
     }
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.rollback.AcknowledgeRollback;
+import io.skerry.metadata.command.withdrawal.EndReview;
 import io.skerry.metadata.model.rollback.PartnerToken;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -16,13 +17,14 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.rpc.AcknowledgeRollbackRequest;
+import io.skerry.proto.rpc.EndReviewRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ProgressExchange;
 import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Base64;
 
-/// gRPC handlers for the witnesses of a rollback and for its acknowledgement.
+/// gRPC handlers for the witnesses of a rollback and for what administrators confirm afterward.
 public final class RollbackHandlers implements BindableService {
   private final RequestResolver resolver;
   private final Mutations mutations;
@@ -40,6 +42,7 @@ public final class RollbackHandlers implements BindableService {
         .unary(RollbackServiceGrpc.getExchangeProgressMethod(), this::exchange)
         .unary(RollbackServiceGrpc.getKeepPartnerTokenMethod(), this::keep)
         .unary(RollbackServiceGrpc.getAcknowledgeRollbackMethod(), this::acknowledge)
+        .unary(RollbackServiceGrpc.getEndReviewMethod(), this::endReview)
         .build();
   }
 
@@ -78,6 +81,16 @@ public final class RollbackHandlers implements BindableService {
     return ProgressExchange.newBuilder()
         .setToken(ByteString.copyFrom(Base64.getDecoder().decode(stored)))
         .build();
+  }
+
+  private MutationReply endReview(EndReviewRequest request) {
+    return Audit.recordChange(
+        "EndReview",
+        () -> {
+          GroupReplica root = resolver.root();
+          Caller caller = resolver.requireAdmin();
+          return mutations.submit(root, caller, request.getId(), new EndReview(caller)).toReply();
+        });
   }
 
   private MutationReply acknowledge(AcknowledgeRollbackRequest request) {

@@ -1,4 +1,4 @@
-/// Keeps the record of revocations that a rollback would undo (ADR 0055).
+/// Superseded by `rules.withdrawal`.
 @NullMarked
 package io.skerry.metadata.rules.rollback;
 

@@ -59,8 +59,8 @@ class P5CredentialCommandsTest {
   void bootstrap() {
     List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
     runOk(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, secrets, "admin", ""));
-    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
-    runOk(new CreateUser(ADMIN, "bob", 0, List.of()));
+    runOk(new CreateUser(ADMIN, "alice", 1000, List.of()));
+    runOk(new CreateUser(ADMIN, "bob", 1001, List.of()));
     runOk(
         new CreateNamespace(
             ADMIN,
@@ -128,7 +128,7 @@ class P5CredentialCommandsTest {
   }
 
   @Test
-  void revokingADeviceRevokesWhatItCreatedButNoDevice() {
+  void revokingADeviceRevokesWhatItCreatedButNoDeviceOfAnotherUser() {
     Credential lost = device(Role.ADMIN, "admin", TokenScope.FULL, FIRST_ADMIN);
     Credential invited = device(Role.USER, "alice", TokenScope.FULL, lost.id());
     byte[] unused = invite(Role.ADMIN, "bob", TokenScope.FULL, lost.id());
@@ -381,7 +381,9 @@ class P5CredentialCommandsTest {
   @Test
   void revokedSessionLeavesNoInvitationBehind() {
     Credential stolen = session(Role.USER, "alice", FIRST_ADMIN);
-    byte[] own = invite(Role.USER, "alice", TokenScope.FULL, "");
+    byte[] own = new byte[32];
+    var terms = CredentialTerms.NONE.withCreator(stolen.id());
+    runOk(new CreateToken(ALICE, own, Role.USER, "alice", new Node.Location("", ""), 9, 1, terms));
     byte[] fromAdmin = invite(Role.USER, "alice", TokenScope.FULL, FIRST_ADMIN);
     runOk(revoke(ALICE, "", stolen));
 

@@ -42,10 +42,16 @@ public enum ProblemCode implements DiagnosticCode {
   METADATA_ROLLED_BACK(
       "A server, node or client has proved that metadata servers were started from older copies of"
           + " their disks. Garbage collection is paused.",
-      "[Repeat the lost revocations](../operations/backup.md#restore-a-virtual-machine), then run"
+      "[Check what was lost](../operations/backup.md#restore-a-virtual-machine), then run"
           + " `skerry rollback acknowledge`."),
   REVOCATION_LOST(
-      "A rollback has undone a change that withdrew access.", "Run the command in the message."),
+      "A restore or a rollback has undone the rotation or erasure of a key.",
+      "Run the command in the message."),
+  ACCOUNTS_UNREVIEWED(
+      "A restore or a rollback may have brought back access that was withdrawn. Only administrators"
+          + " are admitted.",
+      "[Review the accounts](../operations/backup.md#review-the-accounts) with `skerry user"
+          + " review`."),
   METADATA_DIVERGED(
       "After a rollback, a metadata server has another history than the others and is excluded.",
       "Stop it, move the directories of its groups aside and restart it."),

@@ -52,6 +52,7 @@ final class RoleMethods {
               methods("Version", "ListVersions"),
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
               methods("Access", "ExportAccess ImportAccess ListAccountIds"),
+              methods("Access", "ExportWithdrawals ImportWithdrawals"),
               methods("Mirror", "AcquireMirror ReportMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots CopyMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),

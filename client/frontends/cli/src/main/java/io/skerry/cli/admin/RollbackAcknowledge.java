@@ -12,10 +12,10 @@ import picocli.CommandLine.Option;
     header = "Accept a rollback that health reports, and resume garbage collection.",
     description =
         "Data that only the lost changes referenced is then deleted, so newer copies of the disks"
-            + " become useless. First repeat the revocations that skerry health lists.",
+            + " become useless. First repeat the key changes that skerry health lists.",
     footer = {"  skerry --as admin rollback acknowledge"})
 public final class RollbackAcknowledge extends AdminCommand {
-  @Option(names = "--force", description = "Also if listed revocations have not been repeated.")
+  @Option(names = "--force", description = "Also if listed key changes have not been repeated.")
   private boolean force;
 
   @Override

@@ -204,7 +204,8 @@ public final class BackupRestore extends Subcommand {
 
   private void printRestored(Path dir) {
     printLine("restored the backup in " + dir);
-    printLine("users, permissions and revocations have reverted to the time of the backup;");
+    printLine("withdrawn access stays withdrawn if a store has the withdrawal log; otherwise only");
+    printLine("administrators have access until one of them runs: skerry user review");
     printLine("all join tokens and access tokens are invalid, as are newer devices and S3 keys");
   }
 

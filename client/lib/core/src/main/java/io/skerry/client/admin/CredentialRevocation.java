@@ -4,9 +4,10 @@ import java.util.List;
 
 /// The result of [Credentials#revoke]. The lists are empty if the first response was lost.
 ///
-/// @param revoked the named credential, followed by the tokens and keys that were created from it
+/// @param revoked the named credential, followed by those that were created from it
 /// @param invitations the holders of the unused join tokens that were cancelled, as `ROLE/NAME`
-/// @param invitedDevices the devices that joined by its invitation, which remain valid
+/// @param invitedDevices what joined by its invitation and remains valid: the devices of other
+///   users, and the caller's own
 /// @param mirrorWarnings as from [Credentials#mirrorWarnings]: where the credential keeps working
 public record CredentialRevocation(
     List<CredentialStatus> revoked,

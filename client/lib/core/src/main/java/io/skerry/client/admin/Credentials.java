@@ -57,8 +57,9 @@ public interface Credentials {
   /// Like [#list], for all users and gateways. Requires the admin role.
   List<CredentialStatus> listAll(CredentialKind kind) throws SkerryException;
 
-  /// Revokes a credential; clients that use it lose access within a minute. Revoking a device also
-  /// revokes the access tokens, S3 keys and unused join tokens that were created from it.
+  /// Revokes a credential; clients that use it lose access within a minute. Revoking a device or a
+  /// browser session also revokes the credentials and unused join tokens that were created from it,
+  /// and so on. The caller's own device or session and the devices of other users remain.
   ///
   /// @param id see [CredentialStatus#id]
   /// @throws SkerryException NOT_FOUND if there is none that the caller may revoke; NOT_PERMITTED

@@ -3,6 +3,7 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.AccountId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Carries accounts, credentials and policy over a mirror link (ADR 0053). For administrators and
@@ -46,6 +47,21 @@ public interface MirroredAccess {
   /// @throws SkerryException VERSION_CONFLICT if the document is outdated, or does not suit this
   ///   side's role
   Imported apply(String namespace, String id, Document document, Set<String> merge)
+      throws SkerryException;
+
+  /// How much of the partner's withdrawal log a side has. Only servers interpret it.
+  record Received(long timeline, long sequence) {}
+
+  /// Returns the next page of this side's withdrawal log, signed and encrypted for the partner.
+  ///
+  /// @return no bytes if the partner has all entries
+  byte[] exportWithdrawals(String namespace, String id, Received received) throws SkerryException;
+
+  /// Applies a page of the partner's withdrawal log, unless it has no bytes. Idempotent.
+  ///
+  /// @return empty if this side takes no withdrawals from the link
+  /// @throws SkerryException VERSION_CONFLICT if the page is encrypted for a replaced key
+  Optional<Received> importWithdrawals(String namespace, String id, byte[] page)
       throws SkerryException;
 
   /// Lists the uids and gids that are taken in this cluster, for `AccountIdMap`.

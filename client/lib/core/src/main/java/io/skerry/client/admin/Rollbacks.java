@@ -3,15 +3,21 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 
 /// Handles a cluster whose metadata servers were started from older copies of their disks.
-/// [ClusterAdmin#health] reports that, with the revocations to repeat. Thread-safe.
+/// [ClusterAdmin#health] reports that, and whether the accounts need a review. Thread-safe.
 public interface Rollbacks {
   /// Accepts the loss of the later changes and resumes garbage collection, which then deletes their
   /// data. Requires an administrator.
   ///
-  /// @param force whether to give up the revocations that have not been repeated
-  /// @throws SkerryException NOT_FOUND if no rollback is reported; INVALID_ARGUMENT if revocations
+  /// @param force whether to give up the key changes that have not been repeated
+  /// @throws SkerryException NOT_FOUND if no rollback is reported; INVALID_ARGUMENT if key changes
   ///   remain to be repeated
   void acknowledge(boolean force) throws SkerryException;
+
+  /// Admits all users again after a restore or a rollback that may have undone withdrawals of
+  /// access. Requires an administrator, who should first have reviewed the accounts.
+  ///
+  /// @throws SkerryException NOT_FOUND if no review is needed
+  void endReview() throws SkerryException;
 
   /// Presents the progress token that another cluster keeps for this one, and replaces it with a
   /// current one. Requires the two identities of a mirror link.

@@ -53,8 +53,10 @@ public abstract class CredentialRevoke extends AdminCommand {
       terminal()
           .note(
               describe(device)
-                  + " joined by its invitation and remains valid; revoke it"
-                  + " too if you do not know it");
+                  + " joined by its invitation and remains valid"
+                  + (device.current()
+                      ? ", because you are using it"
+                      : "; revoke it too if you do not know it"));
     }
     for (CredentialStatus it : result.revoked()) {
       if (it.scope().privilege() == TokenScope.Privilege.PROVISIONER) {

@@ -13,12 +13,14 @@ import picocli.CommandLine.Option;
     name = "revoke",
     header = "Revoke one device or browser, such as a lost laptop. Takes effect within a minute.",
     description =
-        "Also revokes the tokens, keys, links and browser sessions that were created from"
-            + " it. Other devices keep working.",
+        "Also revokes everything that was created from it: tokens, keys, links, unused invitations,"
+            + " and the user's devices and browsers with all that these created. The device that"
+            + " runs the command and those of other users keep working.",
     footer = {"  skerry device revoke 9b1c44e07a3d52f8"})
 public final class DeviceRevoke extends CredentialRevoke {
   private static final String CONSEQUENCE =
-      "This is the device in use, which will lose access with all its keys and tokens";
+      "This is the device in use, which will lose access with all devices, keys and tokens that"
+          + " were created from it";
 
   @Option(names = "--yes", description = "Do not ask before revoking the device in use.")
   private boolean yes;

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       UserTransfer.class,
       UserRevoke.class,
       UserDelete.class,
+      UserReview.class,
       UserImpersonate.class
     },
     footerHeading = "%nExamples:%n",

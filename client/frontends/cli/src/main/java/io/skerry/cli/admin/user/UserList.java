@@ -3,6 +3,7 @@ package io.skerry.cli.admin.user;
 import io.skerry.cli.admin.credential.CredentialList;
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Table;
+import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.ProviderAccount;
@@ -37,6 +38,10 @@ public final class UserList extends AdminCommand {
       terminal().json(users);
       return;
     }
+    print(users, terminal());
+  }
+
+  static void print(List<UserAccount> users, Terminal terminal) {
     Table table =
         new Table(
             "USER",
@@ -64,7 +69,7 @@ public final class UserList extends AdminCommand {
           formatImpersonation(user, ""),
           user.homeSite().orElse(""));
     }
-    table.print(terminal());
+    table.print(terminal);
   }
 
   /// Returns what deleting an imported account also does, to follow the account's name.

@@ -9,12 +9,16 @@ import io.skerry.proto.rpc.AccessServiceGrpc;
 import io.skerry.proto.rpc.AdoptAccountsRequest;
 import io.skerry.proto.rpc.ExportAccessReply;
 import io.skerry.proto.rpc.ExportAccessRequest;
+import io.skerry.proto.rpc.ExportWithdrawalsRequest;
 import io.skerry.proto.rpc.ImportAccessReply;
 import io.skerry.proto.rpc.ImportAccessRequest;
+import io.skerry.proto.rpc.ImportWithdrawalsReply;
+import io.skerry.proto.rpc.ImportWithdrawalsRequest;
 import io.skerry.proto.types.AccountId;
 import io.skerry.proto.wire.AccountMessages;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Implements [MirroredAccess] with requests to the root group's leader.
@@ -48,6 +52,34 @@ record AccessCalls(MetadataCalls calls) implements MirroredAccess {
     ImportAccessReply reply =
         calls.administerIdempotent("", AccessServiceGrpc.getImportAccessMethod(), request.build());
     return new Imported(reply.getComplete(), reply.getNoticesList(), reply.getOmissionsList());
+  }
+
+  @Override
+  public byte[] exportWithdrawals(String namespace, String id, Received received)
+      throws SkerryException {
+    var request =
+        ExportWithdrawalsRequest.newBuilder()
+            .setLink(link(namespace, id))
+            .setTimeline(received.timeline())
+            .setSequence(received.sequence());
+    return calls
+        .administerIdempotent("", AccessServiceGrpc.getExportWithdrawalsMethod(), request.build())
+        .getPage()
+        .toByteArray();
+  }
+
+  @Override
+  public Optional<Received> importWithdrawals(String namespace, String id, byte[] page)
+      throws SkerryException {
+    var request =
+        ImportWithdrawalsRequest.newBuilder()
+            .setLink(link(namespace, id))
+            .setPage(ByteString.copyFrom(page));
+    return Optional.of(
+            calls.administerIdempotent(
+                "", AccessServiceGrpc.getImportWithdrawalsMethod(), request.build()))
+        .filter(ImportWithdrawalsReply::getAccepts)
+        .map(it -> new Received(it.getTimeline(), it.getSequence()));
   }
 
   @Override

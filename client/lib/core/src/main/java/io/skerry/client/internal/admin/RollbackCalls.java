@@ -6,6 +6,7 @@ import io.skerry.client.admin.Rollbacks;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.AcknowledgeRollbackRequest;
+import io.skerry.proto.rpc.EndReviewRequest;
 import io.skerry.proto.rpc.ProgressExchange;
 import io.skerry.proto.rpc.RollbackServiceGrpc;
 
@@ -16,6 +17,13 @@ record RollbackCalls(MetadataCalls calls) implements Rollbacks {
     calls.administer(
         RollbackServiceGrpc.getAcknowledgeRollbackMethod(),
         id -> AcknowledgeRollbackRequest.newBuilder().setId(id).setForce(force).build());
+  }
+
+  @Override
+  public void endReview() throws SkerryException {
+    calls.administer(
+        RollbackServiceGrpc.getEndReviewMethod(),
+        id -> EndReviewRequest.newBuilder().setId(id).build());
   }
 
   @Override
