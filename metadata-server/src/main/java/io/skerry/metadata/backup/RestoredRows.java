@@ -65,7 +65,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case SESSION -> Optional.of(((Session) row).withPrincipal(NO_PRINCIPAL));
       // Allocated chunks may have been committed after the backup and must not be deleted.
       case ALLOCATION -> ((Allocation) row).isChunk() ? Optional.empty() : Optional.of(row);
-      case RESERVED_BYTES -> Optional.empty();
+      case RESERVED_BYTES, SHARE_INDEX -> Optional.empty();
       case SECRET -> ((Secret) row).kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(row);
       // Other backups may need chunks that were already unreferenced when this one was taken.
       case BACKUP -> completedIfRestored((Backup) row);
@@ -171,7 +171,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, DETACHED, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
-      case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES, STORE_ROLLBACK -> 0;
+      case TIMELINE, TIMELINE_STARTED, ID_CLOCK, INHERITED_INODES, STORE_ROLLBACK, LINKS_BOUND -> 0;
       case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
       case CHOSEN_UID, CHOSEN_GID, FORMER_UID, REASSIGNED -> 0;
       case BACKUP_INTERVAL, BACKUP_KEEP, BACKUP_STORE, LAST_BACKUP, STORE, RELOCATIONS -> 0;

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FeedDirectoryRow;
@@ -94,6 +95,7 @@ final class FeedRows {
               .setUid(directory.ownership().uid())
               .setGid(directory.ownership().gid())
               .setMode(directory.ownership().mode())
+              .setModeOrigin(directory.ownership().origin().number())
               .setAcl(directory.acl()));
     }
     for (FeedBatch.Event event : r.events()) {
@@ -129,7 +131,8 @@ final class FeedRows {
         new InodeId(r.getInode()),
         r.getParent() - 1,
         r.getName(),
-        new Inode.Ownership(r.getUid(), r.getGid(), r.getMode()),
+        new Inode.Ownership(
+            r.getUid(), r.getGid(), r.getMode(), ModeOrigin.ofNumber(r.getModeOrigin())),
         r.getAcl());
   }
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.history.DeletedDentry;
 import io.skerry.metadata.model.history.DeletedDirectory;
 import io.skerry.metadata.model.history.DeletedRestorePoint;
@@ -236,13 +237,15 @@ final class HistoryRows {
         .setUid(r.ownership().uid())
         .setGid(r.ownership().gid())
         .setMode(r.ownership().mode())
+        .setModeOrigin(r.ownership().origin().number())
         .addAllAcl(r.acl().stream().map(RowEncoder::aclEntry).toList())
         .build();
   }
 
   private static AccessControl decodeAccess(AccessControlRow r) {
     return new AccessControl(
-        new Inode.Ownership(r.getUid(), r.getGid(), r.getMode()),
+        new Inode.Ownership(
+            r.getUid(), r.getGid(), r.getMode(), ModeOrigin.ofNumber(r.getModeOrigin())),
         r.getAclList().stream().map(RowDecoder::aclEntry).toList());
   }
 }

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.ShareIndex;
 import io.skerry.metadata.model.chunk.Tier;
 import io.skerry.metadata.model.chunk.TierIndex;
 import io.skerry.metadata.model.chunk.TierTotal;
@@ -69,15 +70,19 @@ final class IndexRows {
       case TierTotal r -> message(r);
       case PackedChunk r -> message(r);
       case PackUsage r -> message(r);
-      case ErasureIndex r ->
-          ErasureIndexRow.newBuilder()
-              .setStage(r.stage().number())
-              .setNamespace(r.namespace())
-              .setCommittedAtMillis(r.committedAtMillis())
-              .setHigh(r.chunk().high())
-              .setLow(r.chunk().low())
-              .build();
+      case ShareIndex r -> SharingRows.message(r);
+      case ErasureIndex r -> message(r);
     };
+  }
+
+  private static MessageLite message(ErasureIndex r) {
+    return ErasureIndexRow.newBuilder()
+        .setStage(r.stage().number())
+        .setNamespace(r.namespace())
+        .setCommittedAtMillis(r.committedAtMillis())
+        .setHigh(r.chunk().high())
+        .setLow(r.chunk().low())
+        .build();
   }
 
   private static MessageLite message(TierIndex r) {

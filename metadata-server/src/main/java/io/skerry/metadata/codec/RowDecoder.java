@@ -29,7 +29,9 @@ import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.file.ObjectAttributes;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.mirror.SiteName;
@@ -118,6 +120,7 @@ import io.skerry.proto.stored.RevokedCredentialRow;
 import io.skerry.proto.stored.RollbackRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
+import io.skerry.proto.stored.ShareIndexRow;
 import io.skerry.proto.stored.SiteNameRow;
 import io.skerry.proto.stored.SnapshotRow;
 import io.skerry.proto.stored.StagedInodeRow;
@@ -171,6 +174,7 @@ final class RowDecoder {
       case TIER_INDEX -> IndexRows.row(TierIndexRow.parseFrom(body));
       case TIER_TOTAL -> IndexRows.row(TierTotalRow.parseFrom(body));
       case PACKED_CHUNK -> IndexRows.row(PackedChunkRow.parseFrom(body));
+      case SHARE_INDEX -> SharingRows.row(ShareIndexRow.parseFrom(body));
       case PACK_USAGE -> IndexRows.row(PackUsageRow.parseFrom(body));
       case PACK -> StoreRows.pack(PackRow.parseFrom(body));
       case EXTERNAL_STORE -> StoreRows.store(ExternalStoreRow.parseFrom(body));
@@ -285,7 +289,8 @@ final class RowDecoder {
         r.getNamespace(),
         new InodeId(r.getId()),
         FileType.ofNumber(r.getType()),
-        new Inode.Ownership(r.getUid(), r.getGid(), r.getMode()),
+        new Inode.Ownership(
+            r.getUid(), r.getGid(), r.getMode(), ModeOrigin.ofNumber(r.getModeOrigin())),
         new Inode.Times(r.getAtimeNanos(), r.getMtimeNanos(), r.getCtimeNanos()),
         r.getSize(),
         r.getLinks(),
@@ -312,7 +317,8 @@ final class RowDecoder {
             r.hasObject() ? ObjectRows.attributes(r.getObject()) : ObjectAttributes.NONE,
             r.getLimitBytes() == 0 && r.getLimitInodes() == 0
                 ? InodeExtras.Limits.NONE
-                : new InodeExtras.Limits(r.getLimitBytes(), r.getLimitInodes())));
+                : new InodeExtras.Limits(r.getLimitBytes(), r.getLimitInodes()),
+            r.hasSharing() ? SharingRows.sharing(r.getSharing()) : Sharing.NONE));
   }
 
   private static Row dentry(DentryRow r) {

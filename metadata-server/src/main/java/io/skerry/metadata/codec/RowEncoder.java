@@ -50,6 +50,7 @@ import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.file.ObjectAttributes;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.DeletedDentry;
@@ -164,7 +165,8 @@ final class RowEncoder {
           TIER_INDEX,
           TIER_TOTAL,
           PACKED_CHUNK,
-          PACK_USAGE ->
+          PACK_USAGE,
+          SHARE_INDEX ->
           IndexRows.message((DerivedRow) row);
       case GARBAGE -> garbage((Garbage) row);
       case PACK -> StoreRows.message((Pack) row);
@@ -369,10 +371,14 @@ final class RowEncoder {
     if (!r.object().equals(ObjectAttributes.NONE)) {
       row.setObject(ObjectRows.message(r.object()));
     }
+    if (!r.sharing().equals(Sharing.NONE)) {
+      row.setSharing(SharingRows.message(r.sharing()));
+    }
     return row.setNamespace(r.namespace())
         .setId(r.id().value())
         .setType(r.type().number())
         .setMode(r.ownership().mode())
+        .setModeOrigin(r.ownership().origin().number())
         .setUid(r.ownership().uid())
         .setGid(r.ownership().gid())
         .setSize(r.size())

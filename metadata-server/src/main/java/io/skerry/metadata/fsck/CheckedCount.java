@@ -26,6 +26,7 @@ enum CheckedCount {
   FILE_VERSIONS(Subject.NAMESPACE, "records %d file versions, but has %d"),
   DELETED_RESTORE_POINTS(Subject.NAMESPACE, "records %d restore points to reclaim, but has %d"),
   INDEX_ENTRIES(Subject.CHUNK, "has missing or incorrect index entries"),
+  SHARE_INDEX(Subject.NAMESPACE, "has missing or incorrect entries in its index of shares"),
   TIER_CHUNKS(Subject.NAMESPACE, "records %d chunks in a tier, but has %d"),
   TIER_BYTES(Subject.NAMESPACE, "records %d bytes in a tier, but has %d"),
   PACK_BYTES(Subject.PACK, "records %d bytes in use, but its chunks have %d"),

@@ -11,6 +11,7 @@ import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.ShareIndex;
 import io.skerry.metadata.model.chunk.TierIndex;
 import io.skerry.metadata.model.chunk.TierTotal;
 import io.skerry.metadata.state.DerivedRows;
@@ -28,7 +29,7 @@ final class IndexChecks {
 
   List<TableScan<?>> passes() {
     return Stream.concat(
-            Stream.of(Table.CHUNK, Table.GARBAGE, Table.MISSING_REPLICA),
+            Stream.of(Table.INODE, Table.CHUNK, Table.GARBAGE, Table.MISSING_REPLICA),
             Stream.of(Table.values()).filter(Table::isDerived))
         .<TableScan<?>>map(table -> new TableScan<Row>(RowRange.all(table), this::check))
         .toList();
@@ -54,6 +55,10 @@ final class IndexChecks {
         sum.accept(CheckedCount.TIER_CHUNKS.of(it.namespace(), it.tier().hashCode()), it.chunks());
         sum.accept(CheckedCount.TIER_BYTES.of(it.namespace(), it.tier().hashCode()), it.bytes());
       }
+      case ShareIndex it ->
+          sum.accept(
+              CheckedCount.SHARE_INDEX.of(it.namespace(), 0),
+              (2L * it.key().hashCode() + 1) * (it.count() + (it.writable() << Integer.SIZE)));
       case PackUsage it -> sum.accept(CheckedCount.PACK_BYTES.of(it.pack()), it.bytes());
       case PlacementGroupTotal it -> {
         sum.accept(CheckedCount.PLACED_CHUNKS.of(it.pg(), 0), it.chunks());

@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Revokes the share links whose target is missing in two consecutive runs, on the root group's
-/// leader. A link thus survives an editor that replaces its file, but publishes neither a file that
-/// gets the name later nor one that is restored from the trash. Also removes expired links. Not
-/// thread-safe.
+/// leader. A bound link stops working when its target is deleted; this only removes its row. Also
+/// removes expired links. Not thread-safe.
 public final class LinkMonitor {
   static final Duration INTERVAL = Duration.ofSeconds(20);
 
@@ -68,7 +67,7 @@ public final class LinkMonitor {
           ended.add(link.key());
           LOG.atInfo()
               .addKeyValue("link", link.id())
-              .addKeyValue("reason", lost ? "its target was deleted or renamed" : "expired")
+              .addKeyValue("reason", lost ? "its target was deleted" : "expired")
               .log("share link ended");
         }
       }

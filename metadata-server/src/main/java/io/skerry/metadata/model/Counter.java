@@ -113,7 +113,9 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     INHERITED_INODES(88),
     /// The time of the latest rollback that packs in an external store prove, in epoch
     /// milliseconds.
-    STORE_ROLLBACK(89);
+    STORE_ROLLBACK(89),
+    /// Per namespace; not 0 once its share links are bound to their inodes.
+    LINKS_BOUND(170);
 
     private final int number;
 

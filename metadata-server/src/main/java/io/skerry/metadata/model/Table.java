@@ -106,7 +106,8 @@ public enum Table {
   RESERVED_BYTES(130),
   WITHDRAWAL(160),
   WITHDRAWAL_INDEX(161),
-  WITHDRAWAL_MARK(162);
+  WITHDRAWAL_MARK(162),
+  SHARE_INDEX(170);
 
   private static final List<Table> ALL = List.of(values());
 
@@ -140,7 +141,8 @@ public enum Table {
         || this == TIER_INDEX
         || this == TIER_TOTAL
         || this == PACKED_CHUNK
-        || this == PACK_USAGE;
+        || this == PACK_USAGE
+        || this == SHARE_INDEX;
   }
 
   /// Returns the table with this number.

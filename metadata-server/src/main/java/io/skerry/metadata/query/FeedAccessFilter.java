@@ -7,6 +7,7 @@ import io.skerry.metadata.model.feed.FeedBatch.Location;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.query.FollowFeed.EntryPath;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PathRole;
@@ -145,18 +146,22 @@ final class FeedAccessFilter {
         int parentRef = directory.parentIndex();
         inside[i] = directory.inode().equals(root) || (parentRef >= 0 && inside[parentRef]);
         PathRole above = parentRef < 0 ? PathRole.start(caller) : roles[parentRef];
-        PathRole role = above.at(caller, directory.inode());
+        Inode then = asRecorded(directory);
+        PathRole role = above.at(state, caller, then);
         // A share restores access that the directories above it do not give.
         Access path =
             !role.isReachable()
                 ? Access.NONE
                 : parentRef < 0 || !above.isReachable() ? Access.GRANTED : searchable[parentRef];
-        searchable[i] = checkAccess(path, directory, Permissions.EXECUTE);
+        searchable[i] = checkAccess(path, role, directory, Permissions.EXECUTE);
         roles[i] =
             role.inside(
                 directory.ownership().uid(),
-                searchable[i] != Access.NONE || (!role.isReachable() && wasSearchable(directory)));
-        listable[i] = checkAccess(searchable[i], directory, LIST);
+                searchable[i] != Access.NONE
+                    || (!role.isReachable()
+                        && wasAllowed(role, directory, Permissions.EXECUTE)
+                        && !isAclDeleted(directory)));
+        listable[i] = checkAccess(searchable[i], role, directory, LIST);
       }
     }
 
@@ -171,7 +176,7 @@ final class FeedAccessFilter {
     }
 
     /// Checks both past and current permissions, given the result for the path so far.
-    private Access checkAccess(Access pathAccess, Directory directory, int bits) {
+    private Access checkAccess(Access pathAccess, PathRole role, Directory directory, int bits) {
       if (caller.superuser() || pathAccess == Access.NONE) {
         return pathAccess;
       }
@@ -179,26 +184,31 @@ final class FeedAccessFilter {
       if (now.isPresent() && !(allowed(now.get(), bits) && canTraverse(directory.inode()))) {
         return Access.NONE;
       }
-      boolean aclDeleted =
-          directory.acl() != 0 && state.get(Acl.key(namespace, directory.acl())).isEmpty();
+
       // If the old ACL has been deleted, only the owner's access can be determined. If the
       // directory was deleted too, the event for its removal is sufficient.
-      if (aclDeleted && caller.uid() != directory.ownership().uid()) {
+      if (isAclDeleted(directory) && caller.uid() != directory.ownership().uid()) {
         return now.isPresent() ? Access.UNKNOWN : Access.NONE;
       }
-      return wasAllowed(directory, aclDeleted ? 0 : directory.acl(), bits)
-          ? pathAccess
-          : Access.NONE;
+      return wasAllowed(role, directory, bits) ? pathAccess : Access.NONE;
     }
 
-    private boolean wasSearchable(Directory directory) {
-      return (directory.acl() == 0 || state.get(Acl.key(namespace, directory.acl())).isPresent())
-          && wasAllowed(directory, directory.acl(), Permissions.EXECUTE);
+    private boolean isAclDeleted(Directory directory) {
+      return directory.acl() != 0 && state.get(Acl.key(namespace, directory.acl())).isEmpty();
     }
 
-    private boolean wasAllowed(Directory directory, long acl, int bits) {
-      Inode snapshot =
-          new Inode(
+    private boolean wasAllowed(PathRole role, Directory directory, int bits) {
+      return role.allows(state, caller, asRecorded(directory), bits, batch.timeNanos());
+    }
+
+    /// Returns a directory with the mode and ACL that it had, and the shares that it has now.
+    private Inode asRecorded(Directory directory) {
+      Sharing sharing =
+          state
+              .get(Inode.key(namespace, directory.inode()))
+              .map(Inode::sharing)
+              .orElse(Sharing.NONE.withOffer(Sharing.Offer.BY_OWNER));
+      return new Inode(
               namespace,
               directory.inode(),
               FileType.DIRECTORY,
@@ -211,8 +221,8 @@ final class FeedAccessFilter {
               "",
               0,
               0,
-              InodeExtras.of(0, acl, 0));
-      return allowed(snapshot, bits);
+              InodeExtras.of(0, isAclDeleted(directory) ? 0 : directory.acl(), 0))
+          .withSharing(sharing);
     }
 
     /// Returns whether the location is watched but the caller's access to it cannot be determined.

@@ -7,7 +7,6 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.state.RejectedException;
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
 public record InspectLink(Caller caller, Namespace namespace, FileTarget target) {
   /// @param scope its path is that of the target, without symbolic links
   /// @param file the name in the scope's directory; empty for the directory itself
-  public record Result(TokenScope scope, Optional<Name> file) {}
+  public record Result(TokenScope scope, Optional<Name> file, Inode inode) {}
 
   public Result execute(StateReader state) throws RejectedException {
     if (!namespace.roles().linksAllowed()) {
@@ -66,7 +65,9 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
     String path = new LinkLocation(ancestry, file).path(namespace);
     Result result =
         new Result(
-            new TokenScope(/* readOnly= */ true, namespace.name(), directory.value(), path), file);
+            new TokenScope(/* readOnly= */ true, namespace.name(), directory.value(), path),
+            file,
+            found);
     requireReadable(state, result);
     return result;
   }
@@ -94,13 +95,12 @@ public record InspectLink(Caller caller, Namespace namespace, FileTarget target)
 
   /// A link has no administrator rights, so it may be unable to read what its creator can.
   private void requireReadable(StateReader state, Result link) throws RejectedException {
-    Caller visitor = caller.visitor(link.scope(), new LinkScope("", link.file())).in(namespace);
+    Caller user = caller.withoutPrivileges(link.scope()).in(state, namespace);
     List<Name> names = link.file().stream().toList();
     int bits = Permissions.READ | (names.isEmpty() ? Permissions.EXECUTE : 0);
     try {
-      Inode found =
-          new PathWalk(state, visitor).lookUp(new FileTarget(namespace.id(), InodeId.ROOT, names));
-      Permissions.require(state, visitor, found, bits);
+      var target = new FileTarget(namespace.id(), new InodeId(link.scope().directory()), names);
+      Permissions.require(state, user, new PathWalk(state, user).lookUp(target), bits);
     } catch (RejectedException e) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,

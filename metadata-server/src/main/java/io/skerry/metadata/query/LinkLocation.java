@@ -1,14 +1,14 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.account.Credential;
-import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.Optional;
@@ -17,20 +17,17 @@ import java.util.Optional;
 ///
 /// @param file the name in the directory; empty for the directory itself
 public record LinkLocation(Ancestry directory, Optional<Name> file) {
-  /// Returns empty if the directory was deleted, or no regular file has the link's name.
+  /// Returns empty if the target was deleted.
   public static Optional<LinkLocation> find(StateReader state, int namespace, Credential link) {
-    InodeId id = new InodeId(link.terms().scope().directory());
-    Optional<Name> file = link.link().file();
-    boolean missing =
-        file.isPresent()
-            && state
-                .get(Dentry.key(namespace, id, file.get()))
-                .filter(entry -> entry.type() == FileType.REGULAR)
-                .isEmpty();
-    return missing
-        ? Optional.empty()
-        : Ancestry.of(state, namespace, id, PathWalk.MAX_DEPTH)
-            .map(directory -> new LinkLocation(directory, file));
+    return new LinkScope(link.id(), link.link().file())
+        .target(state, namespace, link.terms().scope())
+        .flatMap(target -> {
+          Optional<Name> file =
+              target.isDirectory() ? Optional.empty() : Optional.of(VersionName.of(target).name());
+          InodeId directory = target.isDirectory() ? target.id() : new InodeId(target.parent());
+          return Ancestry.of(state, namespace, directory, PathWalk.MAX_DEPTH)
+              .map(it -> new LinkLocation(it, file));
+        });
   }
 
   public String path(Namespace namespace) {

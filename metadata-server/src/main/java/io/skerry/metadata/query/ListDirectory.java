@@ -1,13 +1,13 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.path.ShareLinkPaths;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -73,11 +73,29 @@ public record ListDirectory(
     return directory;
   }
 
-  /// Reads the page without checking permissions. The result does not depend on the caller.
+  /// Reads the page without checking permissions. The result depends on the caller only if that is
+  /// the visitor of a share link.
   public Page page(StateReader live, Inode directory) {
     StateReader state = directory.id().isLive() ? live : HistoryView.of(live);
-    RowRange<Dentry> range = Dentry.after(directory.namespace(), directory.id(), after);
-    return page(state, state.scan(range, pageSize() + 1));
+    Optional<Name> position = after;
+    while (true) {
+      Page page =
+          page(
+              state,
+              state.scan(
+                  Dentry.after(directory.namespace(), directory.id(), position), pageSize() + 1));
+      if (caller.link().isEmpty()) {
+        return page;
+      }
+      List<Entry> visible =
+          page.entries().stream()
+              .filter(it -> !ShareLinkPaths.hides(state, caller, it.inode()))
+              .toList();
+      if (!visible.isEmpty() || !page.more()) {
+        return new Page(visible, page.more());
+      }
+      position = Optional.of(page.entries().getLast().name());
+    }
   }
 
   private int pageSize() {

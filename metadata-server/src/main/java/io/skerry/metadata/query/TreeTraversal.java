@@ -4,6 +4,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.path.ShareLinkPaths;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -32,6 +33,7 @@ final class TreeTraversal {
   private final HistoryPermissions permissions;
   private final PathWalk walk;
   private final boolean followRoutes;
+  private final Caller caller;
   private final Deque<Level> levels = new ArrayDeque<>();
   private final Optional<Inode> start;
   private long inaccessible;
@@ -93,6 +95,7 @@ final class TreeTraversal {
     this.permissions = new HistoryPermissions(state, caller);
     this.walk = new PathWalk(state, caller);
     this.followRoutes = followRoutes;
+    this.caller = caller;
     Inode top = walk.lookUp(tree, followRoutes ? NamespaceRole.NONE : NamespaceRole.READER);
     if (top.isDirectory() && !(followRoutes && walk.isRouteOnly(top))) {
       Permissions.require(state, caller, top, LIST);
@@ -115,6 +118,9 @@ final class TreeTraversal {
     while (!levels.isEmpty()) {
       Optional<Dentry> next = levels.getLast().next();
       if (next.isPresent()) {
+        if (caller.link().isPresent() && ShareLinkPaths.hides(state, caller, child(next.get()))) {
+          continue;
+        }
         if (next.get().type() == FileType.DIRECTORY && !enter(child(next.get()))) {
           inaccessible++;
         }
@@ -157,7 +163,7 @@ final class TreeTraversal {
 
   /// Descends into a directory if the caller may list it, and returns whether so.
   private boolean enter(Inode inode) {
-    if (!inode.isDirectory()) {
+    if (!inode.isDirectory() || ShareLinkPaths.hides(state, caller, inode)) {
       return false;
     }
     boolean listable = permissions.isAllowed(inode, LIST);

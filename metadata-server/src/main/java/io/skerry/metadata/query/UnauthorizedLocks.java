@@ -70,7 +70,7 @@ public record UnauthorizedLocks(
                     user.groups(),
                     false,
                     Caller.scopeOf(session.orElseThrow().principal())))
-            .in(namespace.get());
+            .in(state, namespace.get());
     if (impersonates) {
       return !Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)
           && !caller.grants().confers(NamespaceRole.READER);

@@ -113,7 +113,7 @@ public final class EventLoopStat {
   }
 
   /// Returns the view, restricted to a few in-memory point reads if called on the event loop.
-  static View restrict(View view) {
+  public static View restrict(View view) {
     return CURRENT.isBound() ? new RestrictedView(view, CURRENT.get()) : view;
   }
 

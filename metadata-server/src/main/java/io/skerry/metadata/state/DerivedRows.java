@@ -14,9 +14,11 @@ import io.skerry.metadata.model.chunk.PackedChunk;
 import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.chunk.ShareIndex;
 import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.chunk.TierIndex;
 import io.skerry.metadata.model.chunk.TierTotal;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
@@ -33,6 +35,7 @@ public final class DerivedRows {
   public static List<DerivedRow> of(Row row) {
     return switch (row) {
       case Chunk chunk -> ofChunk(chunk);
+      case Inode inode -> inode.sharing().isPublished() ? ShareIndex.of(inode) : List.of();
       case Garbage garbage ->
           garbage.nodes().stream()
               .<DerivedRow>map(node ->
@@ -95,7 +98,10 @@ public final class DerivedRows {
   /// @param row empty for a deletion
   static void update(Overlay state, RowKey<?> key, Optional<Row> row) {
     Table table = key.table();
-    if (table != Table.CHUNK && table != Table.GARBAGE && table != Table.MISSING_REPLICA) {
+    if (table != Table.INODE
+        && table != Table.CHUNK
+        && table != Table.GARBAGE
+        && table != Table.MISSING_REPLICA) {
       return;
     }
     if (row.orElse(null) instanceof Chunk chunk
@@ -103,8 +109,16 @@ public final class DerivedRows {
         && chunk.ciphertextDigest().equals(CiphertextDigest.NONE)) {
       return; // no placement group has ever held it, so a small file needs no lookup
     }
-    List<DerivedRow> before = state.get(key).map(DerivedRows::of).orElse(List.of());
+    boolean created =
+        row.orElse(null) instanceof Inode inode
+            && state.isNew(inode)
+            && !state.keys().contains(key);
+    List<DerivedRow> before =
+        created ? List.of() : state.get(key).map(DerivedRows::of).orElse(List.of());
     List<DerivedRow> after = row.map(DerivedRows::of).orElse(List.of());
+    if (before.equals(after)) {
+      return;
+    }
     before.stream().filter(it -> !after.contains(it)).forEach(it -> apply(state, it, -1));
     after.stream().filter(it -> !before.contains(it)).forEach(it -> apply(state, it, 1));
   }
@@ -139,6 +153,10 @@ public final class DerivedRows {
       case PackUsage part -> {
         long bytes = state.get(part.key()).map(PackUsage::bytes).orElse(0L) + sign * part.bytes();
         store(state, new PackUsage(part.pack(), bytes), bytes != 0);
+      }
+      case ShareIndex part -> {
+        ShareIndex sum = state.get(part.key()).orElse(part.plus(part, -1)).plus(part, sign);
+        store(state, sum, sum.count() != 0);
       }
       case PlacedChunk _, PendingDeletion _, ErasureIndex _, TierIndex _, PackedChunk _ -> {
         store(state, row, sign > 0);

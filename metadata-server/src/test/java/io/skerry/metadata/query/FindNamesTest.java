@@ -167,7 +167,7 @@ class FindNamesTest {
     TokenScope limit =
         random.nextInt(3) == 0 ? new TokenScope(false, "demo", scope) : TokenScope.FULL;
     return new Caller(BOB.principal(), BOB.uid(), BOB.gid(), BOB.groups(), false, limit)
-        .in(namespace);
+        .in(fixture.store(), namespace);
   }
 
   private Optional<List<ListDirectory.Entry>> list(Caller caller, String path) {

@@ -35,6 +35,7 @@ final class ModelAttributes {
     Map<String, Integer> defaults = directory.defaultAcl;
     if (defaults.isEmpty() || node.type == FileType.SYMBOLIC_LINK) {
       node.mode = mode.bits() & ~mode.umask();
+      node.fromUmask = (node.mode & 077) == 0 && (mode.bits() & 077) != 0;
       return;
     }
     int group = defaults.getOrDefault("mask", defaults.getOrDefault("owning-group", 0));
@@ -77,6 +78,8 @@ final class ModelAttributes {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
     }
     boolean changed = uid != node.uid || gid != node.gid || mode != node.mode;
+    changed |= node.fromUmask && change.mode().isPresent();
+    node.fromUmask &= change.mode().isEmpty();
     node.uid = uid;
     node.gid = gid;
     node.mode = mode;
@@ -97,6 +100,7 @@ final class ModelAttributes {
       node.defaultAcl = acl;
       return Optional.empty();
     }
+    node.fromUmask &= acl.isEmpty() || acl.keySet().stream().anyMatch(it -> it.contains(":"));
     node.acl = acl.containsKey("mask") ? AclModel.extendedEntries(acl) : new TreeMap<>();
     if (!acl.isEmpty()) {
       int group = acl.getOrDefault("mask", acl.getOrDefault("owning-group", 0));

@@ -25,6 +25,10 @@ final class ModelNode {
   int uid;
   int gid;
   int mode;
+
+  /// Whether only a umask made the mode owner-only.
+  boolean fromUmask;
+
   long version = 1;
   long key;
 
@@ -70,6 +74,7 @@ final class ModelNode {
     copy.uid = uid;
     copy.gid = gid;
     copy.mode = mode;
+    copy.fromUmask = fromUmask;
     copy.version = version;
     copy.bytes = bytes.clone();
     copy.acl.putAll(acl);

@@ -425,7 +425,8 @@ class StagedFilesTest {
             new Acl.Entry(Acl.Tag.OTHER, 0, 0)),
         List.of(),
         /* inherit= */ false,
-        /* replaceXattrs= */ false);
+        /* replaceXattrs= */ false,
+        /* fromUmask= */ false);
   }
 
   @ParameterizedTest

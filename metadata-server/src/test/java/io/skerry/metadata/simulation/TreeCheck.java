@@ -9,6 +9,7 @@ import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.StateReader;
@@ -33,7 +34,10 @@ record TreeCheck(StateReader store, SimulatedCompaction compaction) {
         store.get(Inode.key(MetadataFixture.NAMESPACE, new InodeId(node.id))).orElseThrow();
     assertEquals(node.type, inode.type());
     assertEquals(
-        new Inode.Ownership(node.uid, node.gid, node.mode), inode.ownership(), inode::toString);
+        new Inode.Ownership(node.uid, node.gid, node.mode),
+        inode.ownership().withOrigin(ModeOrigin.CHOSEN),
+        inode::toString);
+    assertEquals(node.fromUmask, inode.ownership().origin() == ModeOrigin.DEFAULT, inode::toString);
     assertEquals(node.version, inode.version(), inode::toString);
     if (!(store instanceof GenerationReader)) { // quotas have no history
       assertEquals(node.quota, inode.extras().quota(), inode::toString);

@@ -113,9 +113,7 @@ class P5LinkTest {
     assertEquals(List.of("sub"), page.findValuesAsString("name"));
     assertFalse(Pattern.compile("linked|above|alice").matcher(view + " " + page).find());
     assertEquals(large, read(visitor, "/public/sub/large"));
-    assertEquals(
-        List.of("public/", "public/sub/", "public/sub/large", "NOT-INCLUDED.txt"),
-        zip(visitor, "/public"));
+    assertEquals(List.of("public/", "public/sub/", "public/sub/large"), zip(visitor, "/public"));
     for (String path : List.of("/public/out", tree.path("above/secret"))) {
       visitor.upload("/api/files/download", new byte[0], "path", path).expect(404);
     }

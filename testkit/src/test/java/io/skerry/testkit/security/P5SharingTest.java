@@ -12,6 +12,7 @@ import io.skerry.client.ChangeFeed;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
@@ -129,24 +130,29 @@ class P5SharingTest {
   }
 
   @Test
-  void membersEditEachOthersFilesWhateverTheirMode() throws IOException {
+  void membersEditEachOthersFilesWhateverTheirUmaskButNotPrivateOnes() throws IOException {
     write(alice, team + "/before", 0600);
-    assertEquals(List.of(team + "/before"), share(team, WRITER).openedPaths());
+    share(team, WRITER);
 
-    for (int mode : new int[] {0600, 0644}) {
+    for (int umask : new int[] {077, 022}) {
       for (List<FileSystem> users : List.of(List.of(alice, bob), List.of(bob, alice))) {
-        String directory = team + "/" + mode + "-" + users.indexOf(alice);
-        users.getFirst().createDirectory(directory, mode | 0100, 077);
-        write(users.getFirst(), directory + "/file", mode);
+        String directory = team + "/" + umask + "-" + users.indexOf(alice);
+        users.getFirst().createDirectory(directory, 0777, umask);
+        users
+            .getFirst()
+            .create(directory + "/file", CreateOptions.defaults().withMode(0666).withUmask(umask))
+            .close();
         edit(users.getLast(), directory + "/file");
-        assertEquals(mode | 060, alice.stat(directory + "/file").mode());
+        FileStatus status = alice.stat(directory + "/file");
+        assertEquals(
+            List.of(0666 & ~umask | 040, false), List.of(status.mode(), status.isPrivate()));
         users.getLast().rename(directory + "/file", directory + "/moved", false);
         users.getLast().deleteTree(directory);
       }
     }
-    edit(bob, team + "/before");
+    assertTrue(bob.stat(team + "/before").isPrivate());
+    denied(() -> read(bob, team + "/before"));
     edit(bob, team + "/plan");
-    assertEquals(0, alice.stat(team + "/plan").mode() & 0111);
   }
 
   @Test
@@ -284,20 +290,54 @@ class P5SharingTest {
   @Test
   void movesFollowTheShareAndTheShareFollowsItsDirectory() throws IOException {
     share(team, WRITER);
-    alice.createDirectory(root + "/draft", 0700);
-    write(alice, root + "/draft/text", 0600);
+    alice.createDirectory(root + "/draft", 0777, 077);
+    write(alice, root + "/draft/text", 0644);
+    write(alice, root + "/draft/key", 0600);
 
-    assertTrue(cli.run(List.of("mv", root + "/draft", team)).err().contains("was private"));
+    cli.succeed("mv", root + "/draft", team);
     edit(bob, team + "/draft/text");
-    write(bob, team + "/draft/new", 0600);
+    denied(() -> read(bob, team + "/draft/key"));
+    write(bob, team + "/draft/new", 0644);
     alice.rename(team + "/draft", root + "/draft", false);
-    assertEquals(0600, alice.stat(root + "/draft/text").mode());
-    assertFalse(alice.stat(root + "/draft").hasAcl());
+    assertEquals(0700, alice.stat(root + "/draft").mode());
+    denied(() -> read(bob, root + "/draft/text"));
     edit(alice, root + "/draft/new");
 
     alice.rename(team, root + "/renamed", false);
     edit(bob, root + "/renamed/plan");
     assertEquals(List.of("renamed"), names(bob, root));
+  }
+
+  @Test
+  void oneFileIsSharedAndEditedAndKeepsItsHistory() throws IOException {
+    cli.succeed("share", "add", team + "/plan", "user:bob", "--write");
+    write(alice, team + "/other", 0644);
+
+    assertEquals(List.of("plan"), names(bob, team));
+    edit(bob, team + "/plan");
+    assertEquals(
+        team + "/plan", read(bob, bob.versions().list(team + "/plan").getLast().status().path()));
+    denied(() -> bob.delete(team + "/plan"));
+    denied(() -> read(bob, team + "/other"));
+    assertEquals(
+        List.of(true),
+        bob.shares().received().stream()
+            .filter(it -> it.namespace().equals(namespace))
+            .map(ShareStatus::file)
+            .toList());
+    cli.succeed("share", "remove", team + "/plan", "user:bob");
+    denied(() -> read(bob, team + "/plan"));
+  }
+
+  @Test
+  void writerOfANewNamespaceAddsToItButRemovesOnlyOwnEntries() throws IOException {
+    cli.succeed("namespace", "grant", namespace, "group:bob", "writer");
+
+    write(bob, root + "/own", 0644);
+    denied(() -> bob.delete(root + "/sibling"));
+    bob.delete(root + "/own");
+    alice.setMode(root, 0755);
+    denied(() -> write(bob, root + "/own", 0644));
   }
 
   @Test
@@ -309,7 +349,7 @@ class P5SharingTest {
     write(alice, team + "/diary.tmp", 0600);
     alice.rename(team + "/diary.tmp", team + "/diary", true);
 
-    assertEquals(2, share(team, WRITER).restricted());
+    share(team, WRITER);
     cli.succeed("setfacl", "-m", "user:admin:r", team + "/diary");
 
     denied(() -> read(bob, team + "/diary"));
@@ -345,7 +385,7 @@ class P5SharingTest {
     write(alice, root + "/public/secret", 0600);
     administrator.cluster().createUser(namespace, 0, List.of());
 
-    assertEquals(1, bob.shares().add(box, "user:bob", WRITER, _ -> {}).restricted());
+    bob.shares().add(box, "user:bob", WRITER, _ -> {});
     bob.rename(root + "/public/secret", box + "/moved", false);
 
     denied(() -> read(bob, box + "/secret"));
@@ -471,7 +511,9 @@ class P5SharingTest {
     share(open, WRITER);
     write(alice, open + "/file", 0644);
     alice.delete(open + "/file");
-    cli.succeed("share", "remove", open, "user:bob");
+    CliRun.Result removal = cli.run(List.of("share", "remove", open, "user:bob"));
+    assertEquals(1, removal.exitCode());
+    assertTrue(removal.err().contains("through the role writer in " + root), removal.err());
 
     cli.succeed("trash", "restore", open + "/file");
 
@@ -479,7 +521,7 @@ class P5SharingTest {
   }
 
   @Test
-  void largeTreeIsSharedInStepsAndGroupsFollowTheirAccounts() throws IOException {
+  void largeTreeIsSharedAndMovedInOneStepAndGroupsFollowTheirAccounts() throws IOException {
     alice.createDirectory(team + "/0", 0755);
     for (int i = 0; i < 35; i++) {
       write(alice, team + "/0/" + i, 0644);
@@ -490,13 +532,13 @@ class P5SharingTest {
     administrator.cluster().createGroup(namespace, 0);
     alice.shares().add(team, "group:" + namespace, READER, _ -> {});
 
-    assertEquals(60 * 36 + 2, share(team, WRITER).changed());
+    assertEquals(1, share(team, WRITER).changed());
     assertEquals(0, share(team, WRITER).changed());
     edit(bob, team + "/9/9");
     alice.createDirectory(root + "/inbox", 0755);
     alice.shares().add(root + "/inbox", "user:admin", READER, _ -> {});
-    Executable move = () -> alice.rename(team, root + "/inbox/team", false);
-    assertEquals(ErrorCode.CROSS_NAMESPACE, assertThrows(SkerryException.class, move).errorCode());
+    alice.rename(team, root + "/inbox/team", false);
+    edit(bob, root + "/inbox/team/9/9");
     cli.succeed("--as", "admin", "group", "delete", "--yes", namespace);
     assertEquals(
         List.of("user:bob"), bob.shares().list(root).stream().map(ShareStatus::grantee).toList());
@@ -513,10 +555,8 @@ class P5SharingTest {
     followAdvice(() -> read(bob, team + "/plan"));
     followAdvice(() -> bob.createDirectory(team + "/directory", 0755));
 
-    alice.setMode(team + "/plan", 0644);
-    assertTrue(
-        denied(() -> edit(bob, team + "/plan"))
-            .contains("mask::r-- (mode 0644) limits user:bob:rw-"));
+    alice.setMode(team + "/plan", 0600);
+    assertTrue(denied(() -> edit(bob, team + "/plan")).contains("it is private"));
     followAdvice(() -> edit(bob, team + "/plan"));
     cli.succeed("setfacl", "-m", "user:bob:---", team + "/plan");
     assertTrue(denied(() -> read(bob, team + "/plan")).contains("ACL entry user:bob:--- applies"));

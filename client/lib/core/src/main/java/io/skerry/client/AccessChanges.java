@@ -36,8 +36,7 @@ public final class AccessChanges {
   /// @param path the directory, without symbolic links
   /// @param openToEverybody whether every user has a role in the namespace and may enter the
   ///   directory without a share
-  /// @param remaining after a removal, the shares at, above or below the directory that still
-  ///   include the grantee
+  /// @param remaining always empty, because a removal that leaves access fails
   public record ShareResult(
       String path, ShareUpdate update, boolean openToEverybody, List<ShareStatus> remaining) {
     public ShareResult {
@@ -79,28 +78,32 @@ public final class AccessChanges {
     return new ShareResult(path, update, isOpenToEverybody(path), List.of());
   }
 
-  /// Does [Shares#remove] for the share of exactly this directory.
+  /// Does [Shares#remove] for the share of exactly this file or directory.
   ///
-  /// @return empty if there is no such share
+  /// @return empty if there is no such share, and the grantee has no access through another
   public Optional<ShareResult> unshare(String directory, String grantee, LongConsumer progress)
       throws SkerryException {
     String path = realPathIfPermitted(directory);
-    List<ShareStatus> all = files.shares().list(path);
+    List<ShareStatus> covering = files.shares().covering(path);
     Optional<ShareStatus> share =
-        all.stream()
+        covering.stream()
             .filter(it -> it.path().equals(Optional.of(path)) && it.grantee().equals(grantee))
             .findFirst();
-    if (share.isEmpty()) {
-      return Optional.empty();
+    if (share.isPresent()) {
+      return Optional.of(
+          new ShareResult(path, files.shares().remove(share.get(), progress), false, List.of()));
     }
-    ShareUpdate update = files.shares().remove(share.get(), progress);
     Set<String> matching = granteesThatInclude(grantee);
-    List<ShareStatus> remaining =
-        all.stream()
-            .filter(it -> !it.equals(share.get()) && it.role() != NamespaceRole.NONE)
-            .filter(it -> matching.contains(it.grantee()))
-            .toList();
-    return Optional.of(new ShareResult(path, update, isOpenToEverybody(path), remaining));
+    for (ShareStatus other : covering) {
+      if (matching.contains(other.grantee())) {
+        throw SkerryException.of(
+            ErrorCode.ACCESS_REMAINS,
+            path,
+            "%s has access through the share of %s with %s"
+                .formatted(grantee, other.path().orElseThrow(), other.grantee()));
+      }
+    }
+    return Optional.empty();
   }
 
   /// Does [ClusterAdmin#grantRole].

@@ -23,6 +23,8 @@ import java.util.Optional;
 ///   ordinary creation. Valid only for a new entry without explicit ACLs.
 /// @param mirrored whether the attributes come from another cluster. Other extended attributes are
 ///   then removed, and a numeric ID that belongs to an account here is an INVALID_ARGUMENT.
+/// @param fromUmask whether `mode` is only the result of a umask. An owner-only mode then does not
+///   make the entry private, and no mode makes a private entry shared.
 public record EntryAttributes(
     int mode,
     Optional<Instant> atime,
@@ -33,11 +35,27 @@ public record EntryAttributes(
     List<AclEntry> acl,
     List<AclEntry> defaultAcl,
     boolean inherit,
-    boolean mirrored) {
+    boolean mirrored,
+    boolean fromUmask) {
   public EntryAttributes {
     xattrs = Map.copyOf(xattrs);
     acl = List.copyOf(acl);
     defaultAcl = List.copyOf(defaultAcl);
+  }
+
+  /// Creates attributes whose mode is deliberate.
+  public EntryAttributes(
+      int mode,
+      Optional<Instant> atime,
+      Optional<Instant> mtime,
+      Optional<String> owner,
+      Optional<String> group,
+      Map<String, byte[]> xattrs,
+      List<AclEntry> acl,
+      List<AclEntry> defaultAcl,
+      boolean inherit,
+      boolean mirrored) {
+    this(mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, false);
   }
 
   /// Returns attributes with these permission bits and no ACL.
@@ -58,42 +76,78 @@ public record EntryAttributes(
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
     return new EntryAttributes(
-        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored);
+        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, fromUmask);
   }
 
   /// Returns a copy with other timestamps.
   public EntryAttributes withTimes(Optional<Instant> newAtime, Optional<Instant> newMtime) {
     return new EntryAttributes(
-        mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored);
+        mode,
+        newAtime,
+        newMtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask);
   }
 
   /// Returns a copy with another owner and group.
   public EntryAttributes withOwners(Optional<String> newOwner, Optional<String> newGroup) {
     return new EntryAttributes(
-        mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl, inherit, mirrored);
+        mode,
+        atime,
+        mtime,
+        newOwner,
+        newGroup,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask);
   }
 
   /// Returns a copy with other extended attributes.
   public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit, mirrored);
+        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit, mirrored, fromUmask);
   }
 
   /// Returns a copy with other ACLs.
   public EntryAttributes withAcls(List<AclEntry> newAcl, List<AclEntry> newDefaultAcl) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl, inherit, mirrored);
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        newAcl,
+        newDefaultAcl,
+        inherit,
+        mirrored,
+        fromUmask);
   }
 
   /// Returns a copy with [#inherit] set.
   public EntryAttributes inheriting() {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true, mirrored);
+        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true, mirrored, fromUmask);
+  }
+
+  /// Returns a copy with another value of [#fromUmask].
+  public EntryAttributes withFromUmask(boolean value) {
+    return new EntryAttributes(
+        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, value);
   }
 
   /// Returns a copy with [#mirrored] set.
   public EntryAttributes asMirrored() {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, true);
+        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, true, fromUmask);
   }
 }

@@ -29,6 +29,9 @@ import java.util.Optional;
 /// @param holeBytes lower bound on the bytes in holes, which read as zeros and use no space
 /// @param aclId files of a namespace with the same value have the same access ACL, apart from their
 ///   mode bits; 0 without one
+/// @param isPrivate whether the owner deliberately gave the owning group and others no permission.
+///   Shares and links of the directories above do not apply to a private entry, and its copies must
+///   be private too. An owner-only mode that a umask caused does not count
 public record FileStatus(
     String path,
     String name,
@@ -50,7 +53,55 @@ public record FileStatus(
     boolean hasAcl,
     boolean hasXattrs,
     long holeBytes,
-    long aclId) {
+    long aclId,
+    boolean isPrivate) {
+  /// Creates a status that is private if its mode is owner-only.
+  public FileStatus(
+      String path,
+      String name,
+      FileType type,
+      int mode,
+      String owner,
+      String group,
+      int uid,
+      int gid,
+      long size,
+      int links,
+      Instant atime,
+      Instant mtime,
+      Instant ctime,
+      long version,
+      Optional<String> linkTarget,
+      long inode,
+      long device,
+      boolean hasAcl,
+      boolean hasXattrs,
+      long holeBytes,
+      long aclId) {
+    this(
+        path,
+        name,
+        type,
+        mode,
+        owner,
+        group,
+        uid,
+        gid,
+        size,
+        links,
+        atime,
+        mtime,
+        ctime,
+        version,
+        linkTarget,
+        inode,
+        device,
+        hasAcl,
+        hasXattrs,
+        holeBytes,
+        aclId,
+        (mode & 077) == 0);
+  }
 
   /// The unit of [#blocks], in bytes.
   public static final int BLOCK_BYTES = 512;

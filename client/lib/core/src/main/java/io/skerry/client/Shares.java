@@ -7,41 +7,49 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Directories that are shared with users or user groups. Thread-safe.
+/// Files and directories that are shared with users or user groups. Thread-safe.
 ///
-/// A share gives its grantee access to one directory tree and to nothing else in the namespace. It
-/// consists of a role that is limited to the tree, and of access and default ACL entries in it. A
-/// grantee is written `user:NAME` or `group:NAME`.
+/// A share gives its grantee access to one file or directory tree, and to nothing else in the
+/// namespace. It applies by location: to everything in the tree that is not private (see
+/// [FileStatus#isPrivate]). A grantee is written `user:NAME` or `group:NAME`.
 public interface Shares {
-  /// Shares a directory, or changes the access that a share gives. The ACLs of a large tree change
-  /// in steps; after a failure, repeat the call.
+  /// Shares a file or directory, or changes the access that a share gives. Takes one step, whatever
+  /// the size of the tree.
   ///
   /// @param role READER or WRITER
-  /// @param progress receives the number of entries visited so far
+  /// @param progress never called
   /// @throws SkerryException NOT_PERMITTED unless the caller is an administrator, an owner of the
   ///   namespace, or the directory's owner and the grantee has the role throughout the namespace
   ShareUpdate add(String path, String grantee, NamespaceRole role, LongConsumer progress)
       throws SkerryException;
 
-  /// Ends a share's role at once, and then removes its ACL entries. After a failure, the share is
-  /// listed with the role NONE until the call is repeated.
+  /// Removes a share, and with it the grantee's access.
   ///
-  /// @param progress receives the number of entries visited so far
+  /// @param progress never called
   /// @throws SkerryException PERMISSION_DENIED unless the caller is an administrator, an owner of
-  ///   the namespace or of the directory, or added the share
+  ///   the namespace or of the entry, or added the share; NOT_FOUND if there is no such share;
+  ///   ACCESS_REMAINS if the share is gone but the grantee has access by other means, which the
+  ///   message names
   ShareUpdate remove(ShareStatus share, LongConsumer progress) throws SkerryException;
 
   /// Lists the shares at, above and below a path, sorted by path. `/` selects all namespaces. Users
   /// who do not own a namespace see only the shares of directories that they can reach.
   List<ShareStatus> list(String path) throws SkerryException;
 
+  /// Like [#list], without the shares below the path. Its cost does not depend on other shares.
+  List<ShareStatus> covering(String path) throws SkerryException;
+
+  /// Lists the shares of all namespaces that name the caller or one of the caller's groups, sorted
+  /// by path.
+  List<ShareStatus> received() throws SkerryException;
+
   /// Creates a link with which anybody can read a file or a directory tree in the shared console.
   /// It never allows more than the caller may do at that time, as an ordinary user. Revoke it with
   /// `Credentials.revoke`.
   ///
-  /// A directory's link follows it when it is moved. A file's link refers to the name in its
-  /// directory, so it serves new content too. A link is revoked once its target has been missing
-  /// for 20 to 40 seconds.
+  /// A link follows its target when that is moved, and ends when it is deleted. A file's link
+  /// serves the file's later saves, but no other file that takes its name. A directory's link omits
+  /// private entries.
   ///
   /// @param ttl at most 365 days; zero for seven days
   /// @param password 8 to 256 characters; empty for none
@@ -60,9 +68,9 @@ public interface Shares {
   /// can list.
   List<LinkStatus> links(String path) throws SkerryException;
 
-  /// Restores the entries of the enclosing shares in the ACLs of one of the caller's files, after a
-  /// copying tool has replaced them. Does nothing outside a shared directory.
+  /// Returns the status of a file.
   ///
-  /// @param keepMask whether to keep the present ACL mask, which may exclude the members
+  /// @deprecated shares have no ACL entries to restore; use [FileSystem#stat]
+  @Deprecated
   FileStatus reapply(String path, boolean keepMask) throws SkerryException;
 }

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.Relocations;
@@ -16,6 +17,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,7 @@ public record ImportClusterMap(
     List<PlacementGroup> placementGroups,
     List<Namespace> namespaces)
     implements Command {
+  private static final int DEFAULT_ROOT_MODE = 0755;
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -75,7 +79,7 @@ public record ImportClusterMap(
             id,
             InodeId.ROOT,
             FileType.DIRECTORY,
-            new Inode.Ownership(namespace.uid(), namespace.gid(), namespace.mode()),
+            rootOwnership(namespace),
             Inode.Times.allAt(nowNanos),
             0,
             2,
@@ -86,7 +90,23 @@ public record ImportClusterMap(
             0));
     state.put(new Counter(Counter.Kind.INODE, id, InodeId.ROOT.value()));
     state.put(new Counter(Counter.Kind.INODES_LIVE, id, 1));
+    if (cluster.formatLevel() >= FormatLevel.RELEASE_0_2) {
+      state.put(new Counter(Counter.Kind.LINKS_BOUND, id, 1));
+    }
     skipUsedIds(state, namespace);
+  }
+
+  /// In the namespace of home directories, each user may create only one name.
+  private Inode.Ownership rootOwnership(Namespace namespace) {
+    boolean open =
+        namespace.mode() == DEFAULT_ROOT_MODE
+            && cluster.formatLevel() >= FormatLevel.RELEASE_0_2
+            && !namespace.name().equals(HomeNamespace.NAME);
+    return new Inode.Ownership(
+        namespace.uid(),
+        namespace.gid(),
+        namespace.mode(),
+        open ? ModeOrigin.DEFAULT : ModeOrigin.CHOSEN);
   }
 
   /// Clients address a namespace by name, so the IDs that they hold from a deleted one must mean

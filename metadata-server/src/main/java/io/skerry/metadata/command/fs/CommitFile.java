@@ -211,15 +211,14 @@ public record CommitFile(
 
   private Inode withAttributes(Inode file, Inode before) {
     Inode.Ownership ownership = file.ownership();
-    int mode =
-        attributes.mode().isPresent()
-            ? Permissions.modeForChmod(caller, attributes.mode().getAsInt(), ownership.gid())
-            : ownership.mode();
+    if (attributes.mode().isPresent()) {
+      int mode = Permissions.modeForChmod(caller, attributes.mode().getAsInt(), ownership.gid());
+      ownership = new Inode.Ownership(ownership.uid(), ownership.gid(), mode);
+    }
     Inode.Times times = file.times();
     long atime = attributes.atimeNanos().orElse(times.atimeNanos());
     Inode dated = attributes.keepMtime() ? before : file;
     long mtime = attributes.mtimeNanos().orElse(dated.times().mtimeNanos());
-    return file.withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode))
-        .withTimes(new Inode.Times(atime, mtime, nowNanos));
+    return file.withOwnership(ownership).withTimes(new Inode.Times(atime, mtime, nowNanos));
   }
 }

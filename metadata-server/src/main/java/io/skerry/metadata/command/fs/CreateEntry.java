@@ -10,6 +10,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.Saves;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -38,6 +39,7 @@ public record CreateEntry(
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
+    Optional<Inode> previous = Optional.empty();
     if (replaced.isPresent()) {
       PathWalk walk = new PathWalk(state, caller);
       PathWalk.Slot slot = walk.resolveSlot(replaced.get(), ErrorCode.INVALID_ARGUMENT);
@@ -55,12 +57,16 @@ public record CreateEntry(
         }
         Permissions.requireRemovable(state, caller, slot.directory(), old);
         new Trash(state, nowNanos).remove(caller, slot.requireEntry(), old);
+        previous = Optional.of(old);
       }
     }
     Outcome outcome = create.execute(state);
     if (attributes.isPresent() && outcome instanceof Outcome.Done done) {
       Inode inode = state.requireAccessible(create.namespace(), new InodeId(done.ids().getFirst()));
       attributes.get().apply(state, caller, inode, nowNanos);
+      previous.ifPresent(it ->
+          new Saves(state, caller, nowNanos)
+              .afterUpload(inode.key(), it, new InodeId(it.parent())));
     }
     return outcome;
   }

@@ -5,6 +5,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -16,6 +17,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.share.Saves;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -127,7 +129,10 @@ public record CreateFile(
   }
 
   private Inode create(Overlay state, PathWalk.Slot slot, long key) throws RejectedException {
-    return new Inodes(state, nowNanos)
-        .create(caller, slot, new Inodes.Spec(FileType.REGULAR, mode, "", key, 0));
+    Inode file =
+        new Inodes(state, nowNanos)
+            .create(caller, slot, new Inodes.Spec(FileType.REGULAR, mode, "", key, 0));
+    return new Saves(state, caller, nowNanos)
+        .afterCreate(file, new VersionName(slot.directory().id(), slot.name()));
   }
 }

@@ -9,12 +9,14 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.state.Outcome;
@@ -23,7 +25,6 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
-import java.util.Optional;
 
 /// Creates a hard link. Outcome: the inode ID.
 public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTarget target)
@@ -60,8 +61,12 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     }
     Inode linked = file.withLinks(file.links() + 1).withCtime(nowNanos);
     if (file.parent() != 0) {
-      new MovedTree(state, caller, nowNanos)
-          .requireLinkable(linked, new InodeId(file.parent()), slot.directory());
+      var offer =
+          new MovedTree(state, caller).link(linked, new InodeId(file.parent()), slot.directory());
+      // The other names stay as shared as they are.
+      if (file.sharing().offer() == Sharing.Offer.INHERITED) {
+        linked = linked.withSharing(file.sharing().withOffer(offer));
+      }
     }
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
@@ -81,14 +86,14 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
       throw new RejectedException(ErrorCode.KEY_DESTROYED);
     }
     state.delete(staged);
-    Inode linked = file.withLinks(1).withCtime(nowNanos);
+    var offer = new MovedTree(state, caller).move(file, origin, slot.directory());
+    Inode linked =
+        new Offers(state, caller)
+            .offered(
+                file.withSharing(file.sharing().withOffer(offer)).withLinks(1).withCtime(nowNanos),
+                slot.directory().id());
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
-    Optional<Inode> from =
-        state.get(Inode.key(file.namespace(), origin)).filter(it -> it.links() > 0);
-    if (from.isPresent()) {
-      new MovedTree(state, caller, nowNanos).update(file.key(), from.get(), slot.directory());
-    }
     return Outcome.done(file.id().value());
   }
 

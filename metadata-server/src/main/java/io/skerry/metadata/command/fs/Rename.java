@@ -8,6 +8,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Trash;
@@ -17,6 +18,7 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.share.MovedTree;
+import io.skerry.metadata.rules.share.Saves;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -59,30 +61,26 @@ public record Rename(
       return Outcome.done(moved.id().value(), 0L);
     }
     requireAllowed(state, pair);
+    MovedTree tree = new MovedTree(state, caller);
+    Sharing.Offer offer = tree.move(moved, pair.from().directory().id(), pair.to().directory());
     VersionRecorder versions = new VersionRecorder(state, source.namespace(), nowNanos);
     VersionName from = VersionName.of(pair.from().requireEntry());
     VersionName to = new VersionName(pair.to().directory().id(), pair.to().name());
     long replaced = 0;
     if (mode == RenameMode.EXCHANGE) {
+      Inode other = pair.other().orElseThrow();
+      Sharing.Offer back = tree.move(other, pair.to().directory().id(), pair.from().directory());
       exchange(state, pair);
+      tree.offer(other.key(), back);
       versions.keep(moved, from);
-      versions.keep(pair.other().orElseThrow(), to);
+      versions.keep(other, to);
     } else {
       replaced = move(state, pair);
       versions.afterRename(caller, moved, from, to);
     }
-    updateShares(state, pair);
+    tree.offer(moved.key(), offer);
+    new Saves(state, caller, nowNanos).afterRename(moved.key(), from, to, pair.other());
     return Outcome.done(moved.id().value(), replaced);
-  }
-
-  private void updateShares(Overlay state, Pair pair) throws RejectedException {
-    MovedTree tree = new MovedTree(state, caller, nowNanos);
-    tree.update(pair.moved().key(), pair.from().directory(), pair.to().directory());
-    if (mode == RenameMode.EXCHANGE) {
-      tree.update(pair.other().orElseThrow().key(), pair.to().directory(), pair.from().directory());
-    } else {
-      pair.other().ifPresent(it -> tree.keepPrivate(pair.moved().key(), it, pair.to().directory()));
-    }
   }
 
   private Pair resolve(PathWalk walk) throws RejectedException {

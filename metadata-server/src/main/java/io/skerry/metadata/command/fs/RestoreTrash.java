@@ -7,6 +7,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.inode.Dentries;
@@ -17,9 +18,11 @@ import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.TrashSuccessors;
 import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.share.BoundLinks;
 import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Outcome;
@@ -70,15 +73,16 @@ public record RestoreTrash(
               + " was replaced by files that you may not read;"
               + " ask their owner or an administrator to restore it");
     }
-    MovedTree tree = new MovedTree(state, caller, nowNanos);
+    MovedTree tree = new MovedTree(state, caller);
     // The original directory may be in the trash too; its nearest remaining ancestor decides.
     Optional<TrashPermissions.Ancestry> origin = permissions.ancestryOf(row);
     while (origin.filter(it -> !it.inPlace()).isPresent()) {
       origin = origin.get().parent();
     }
-    if (origin.isPresent()) {
-      tree.requireLinkable(inode, origin.get().directory().id(), directory);
-    }
+    Sharing.Offer offer =
+        origin.isPresent()
+            ? tree.link(inode, origin.get().directory().id(), directory)
+            : new Offers(state, caller).afterMove(inode, directory.id());
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
     if (inode.isDirectory()) {
       walk.isSameOrAncestor(inode, directory); // called only to enforce the depth limit
@@ -90,7 +94,8 @@ public record RestoreTrash(
     state.delete(row.key());
     state.put(restored);
     new Dentries(state, nowNanos).add(directory, slot.name(), restored);
-    tree.updateRestored(restored.key(), directory);
+    tree.offer(restored.key(), offer);
+    BoundLinks.endBelow(state, restored);
     return Outcome.done(inode.id().value());
   }
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -20,6 +21,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 import java.util.List;
 
 /// Sets an inode's access ACL or a directory's default ACL. Outcome: the inode ID.
@@ -76,8 +78,13 @@ public record SetAcl(
     Inode.Ownership ownership = inode.ownership();
     int mode = acl.isEmpty() ? ownership.mode() : AclRules.mode(acl, ownership.mode());
     mode = Permissions.modeForChmod(caller, mode, ownership.gid());
+    // Naming a user or group leaves the entry as shared as it is for everybody else.
+    boolean named = acl.isEmpty() || acl.stream().anyMatch(it -> it.tag().isNamed());
     return inode
         .withExtras(inode.extras().withAcl(id))
-        .withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode));
+        .withOwnership(
+            named && !inode.id().equals(InodeId.ROOT)
+                ? ownership.withMode(mode)
+                : ownership.withMode(mode).withOrigin(ModeOrigin.CHOSEN));
   }
 }

@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.share.LockoutCheck;
 import io.skerry.metadata.state.Outcome;
@@ -43,8 +44,12 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
         var lockout = new LockoutCheck(state, caller);
         lockout.requireRestrictable(after, lockout.access(before));
       }
+      Inode changed = permissionsChanged ? Trash.withWatermark(state, after) : after;
       state.put(
-          (permissionsChanged ? Trash.withWatermark(state, after) : after).withCtime(nowNanos));
+          (permissionsChanged || change.mode().isPresent()
+                  ? new Offers(state, caller).offeredInPlace(changed)
+                  : changed)
+              .withCtime(nowNanos));
     }
     return Outcome.done(before.id().value());
   }
@@ -62,7 +67,7 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     }
     Permissions.requireChown(caller, ownership, uid, gid);
     int mode = inode.isDirectory() ? ownership.mode() : Permissions.withoutSetId(caller, ownership);
-    return new Inode.Ownership(uid, gid, mode);
+    return ownership.withOwner(uid, gid).withMode(mode);
   }
 
   private Inode.Ownership withMode(Inode inode, Inode.Ownership ownership)

@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -171,8 +172,11 @@ final class TreeCopy {
     // The caller owns the clone, so another user's program must not become setuid or setgid to the
     // caller.
     int setId = original.type() == FileType.REGULAR ? 06000 : 0;
-    return new Mode(
-        original.ownership().mode() & (~077 | group << 3 | other) & ~setId, command.umask());
+    int bits = original.ownership().mode() & (~077 | group << 3 | other) & ~setId;
+    // What only a umask made owner-only does not become private.
+    return Privacy.isShownByLocation(original) && original.extras().acl() == 0
+        ? new Mode(bits | 044, command.umask() | 044)
+        : new Mode(bits, command.umask());
   }
 
   private void copyTimes(Inode copy, Inode original) {

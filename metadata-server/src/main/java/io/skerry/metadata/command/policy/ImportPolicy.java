@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public record ImportPolicy(
     long nowMillis, Mirror link, Baseline received, MirroredPolicy seenByPeer) implements Command {
   /// Above the limits of one side, because a two-way link merges two.
-  private static final int MAX_ENTRIES = 4 * SetShare.MAX_SHARES;
+  private static final int MAX_ENTRIES = 4 * Share.MAX_PER_NAMESPACE;
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -106,7 +106,7 @@ public record ImportPolicy(
             .toList();
     List<Share> shares =
         Stream.concat(
-                ended.stream().skip(Math.max(0, ended.size() - SetShare.MAX_SHARES)),
+                ended.stream().skip(Math.max(0, ended.size() - Share.MAX_PER_NAMESPACE)),
                 wanted.roles().shares().stream())
             .toList();
     return StoredSettings.writeMirrored(

@@ -14,7 +14,8 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.Offers;
+import io.skerry.metadata.rules.share.Saves;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -61,15 +62,21 @@ public record PublishStagedFile(
     }
     // The directory may have come under another quota since the file was staged.
     long quota = state.get(slot.directory().key()).orElseThrow().extras().quota();
-    Inode linked = file.withLinks(1).withCtime(nowNanos).withExtras(file.extras().withQuota(quota));
+    Inode linked =
+        new Offers(state, caller)
+            .offered(
+                file.withLinks(1).withCtime(nowNanos).withExtras(file.extras().withQuota(quota)),
+                slot.directory().id());
     if (attributes.inherit()) {
       linked =
           new Inodes(state, nowNanos)
-              .inherit(caller, slot.directory(), linked, Mode.of(attributes.mode()));
+              .inherit(caller, slot.directory(), linked, attributes.requestedMode());
     }
     state.delete(staged.key());
     attributes.apply(state, caller, linked, nowNanos);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
+    replaced.ifPresent(it ->
+        new Saves(state, caller, nowNanos).afterUpload(file.key(), it, slot.directory().id()));
     return Outcome.done(file.id().value());
   }
 }

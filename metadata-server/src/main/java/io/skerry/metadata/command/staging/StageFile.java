@@ -24,8 +24,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.NamespaceRole;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public record StageFile(
     }
     long session = allocation.session();
     ChunkAllocation.requireSession(state, caller, session);
-    PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.IS_A_DIRECTORY);
+    PathWalk.Slot slot = new PathWalk(state, caller).resolveSlotToWrite(target);
     boolean writable =
         slot.entry()
             .flatMap(entry -> state.get(entry.childKey()))
@@ -72,6 +72,7 @@ public record StageFile(
             .filter(it -> Permissions.isAllowed(state, caller, it, Permissions.WRITE))
             .isPresent();
     if (!writable) {
+      new PathWalk(state, caller).requireRole(slot.directory(), NamespaceRole.WRITER);
       StagedFiles.requirePublishable(state, caller, slot);
     }
     Inode directory = state.get(slot.directory().key()).orElseThrow();

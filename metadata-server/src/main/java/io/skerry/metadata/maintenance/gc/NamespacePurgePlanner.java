@@ -54,7 +54,7 @@ public final class NamespacePurgePlanner {
       // Removed with the rows from which they are derived.
       case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, ERASURE_INDEX -> false;
       case EXTERNAL_STORE, PACK, TIER_INDEX, TIER_TOTAL, PACKED_CHUNK, PACK_USAGE -> false;
-      case PENDING_DELETION, MEMBER_BACKLOG -> false;
+      case PENDING_DELETION, MEMBER_BACKLOG, SHARE_INDEX -> false;
       // Removed with the snapshots and file versions.
       case SNAPSHOT, FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT, SUCCESSOR -> false;
       case HISTORY, HISTORY_INDEX, TOMBSTONE, DELETED_DIRECTORY, DELETED_DENTRY -> false;

@@ -2,8 +2,8 @@ package io.skerry.metadata.model.chunk;
 
 import io.skerry.metadata.model.Row;
 
-/// An index entry or total that follows from chunk, garbage and missing-replica rows. The overlay
-/// maintains these rows; commands only read them (ADR 0046).
+/// An index entry or total that follows from chunk, garbage, missing-replica and inode rows. The
+/// overlay maintains these rows; commands only read them (ADR 0046).
 public sealed interface DerivedRow extends Row
     permits ErasureIndex,
         MemberBacklog,
@@ -12,5 +12,6 @@ public sealed interface DerivedRow extends Row
         PlacementGroupTotal,
         PackUsage,
         PackedChunk,
+        ShareIndex,
         TierIndex,
         TierTotal {}

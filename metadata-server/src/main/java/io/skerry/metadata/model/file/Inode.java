@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import java.util.List;
 
 /// A file, directory, symbolic link or special file in a namespace.
 ///
@@ -68,7 +69,25 @@ public record Inode(
   /// Owner, group and mode.
   ///
   /// @param mode permission bits, at most 07777
-  public record Ownership(int uid, int gid, int mode) {}
+  public record Ownership(int uid, int gid, int mode, ModeOrigin origin) {
+    /// Creates the ownership of an inode whose mode somebody has set.
+    public Ownership(int uid, int gid, int mode) {
+      this(uid, gid, mode, ModeOrigin.CHOSEN);
+    }
+
+    /// Returns a copy with a mode that changed as a side effect, and keeps its origin.
+    public Ownership withMode(int changed) {
+      return new Ownership(uid, gid, changed, origin);
+    }
+
+    public Ownership withOwner(int user, int group) {
+      return new Ownership(user, group, mode, origin);
+    }
+
+    public Ownership withOrigin(ModeOrigin changed) {
+      return new Ownership(uid, gid, mode, changed);
+    }
+  }
 
   /// Nanoseconds since the epoch, UTC.
   public record Times(long atimeNanos, long mtimeNanos, long ctimeNanos) {
@@ -108,6 +127,7 @@ public record Inode(
   /// Returns a copy of a directory with only the fields that affect path resolution and search
   /// permission.
   public Inode forTraversal() {
+    Sharing shares = extras.sharing();
     return new Inode(
         namespace,
         id,
@@ -121,7 +141,8 @@ public record Inode(
         "",
         0,
         0,
-        InodeExtras.of(0, extras.acl(), 0));
+        InodeExtras.of(
+            0, extras.acl(), 0, shares.saves().isEmpty() ? shares : shares.withSaves(List.of())));
   }
 
   public Inode withId(InodeId changed) {
@@ -215,6 +236,14 @@ public record Inode(
     Copy copy = new Copy();
     copy.extras = changed;
     return copy.build();
+  }
+
+  public Sharing sharing() {
+    return extras.sharing();
+  }
+
+  public Inode withSharing(Sharing changed) {
+    return withExtras(extras.withSharing(changed));
   }
 
   public ObjectAttributes object() {

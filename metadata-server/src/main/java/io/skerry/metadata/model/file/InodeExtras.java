@@ -33,8 +33,43 @@ public record InodeExtras(
     long holeBytes,
     LastWrite lastWrite,
     ObjectAttributes object,
-    Limits limits) {
+    Limits limits,
+    Sharing sharing) {
   public static final InodeExtras NONE = of(0, 0, 0);
+
+  /// Creates the extras of an inode that has nothing to do with shares.
+  public InodeExtras(
+      long device,
+      long acl,
+      long defaultAcl,
+      long attributeBytes,
+      String name,
+      long trashWatermark,
+      long quota,
+      long layout,
+      boolean keyExposed,
+      Appends appends,
+      long holeBytes,
+      LastWrite lastWrite,
+      ObjectAttributes object,
+      Limits limits) {
+    this(
+        device,
+        acl,
+        defaultAcl,
+        attributeBytes,
+        name,
+        trashWatermark,
+        quota,
+        layout,
+        keyExposed,
+        appends,
+        holeBytes,
+        lastWrite,
+        object,
+        limits,
+        Sharing.NONE);
+  }
 
   /// A directory's quota, where 0 means unlimited.
   public record Limits(long bytes, long inodes) {
@@ -43,6 +78,10 @@ public record InodeExtras(
 
   /// Creates the extras of a new inode.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
+    return of(device, acl, defaultAcl, Sharing.NONE);
+  }
+
+  static InodeExtras of(long device, long acl, long defaultAcl, Sharing sharing) {
     return new InodeExtras(
         device,
         acl,
@@ -57,7 +96,8 @@ public record InodeExtras(
         0,
         LastWrite.UNKNOWN,
         ObjectAttributes.NONE,
-        Limits.NONE);
+        Limits.NONE,
+        sharing);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -99,6 +139,12 @@ public record InodeExtras(
   public InodeExtras withLimits(Limits changed) {
     Copy copy = new Copy();
     copy.limits = changed;
+    return copy.build();
+  }
+
+  InodeExtras withSharing(Sharing changed) {
+    Copy copy = new Copy();
+    copy.sharing = changed;
     return copy.build();
   }
 
@@ -164,6 +210,7 @@ public record InodeExtras(
     LastWrite lastWrite = lastWrite();
     ObjectAttributes object = object();
     Limits limits = limits();
+    Sharing sharing = sharing();
 
     InodeExtras build() {
       return new InodeExtras(
@@ -180,7 +227,8 @@ public record InodeExtras(
           holeBytes,
           lastWrite,
           object,
-          limits);
+          limits,
+          sharing);
     }
   }
 }

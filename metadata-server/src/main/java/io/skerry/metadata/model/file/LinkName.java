@@ -15,6 +15,11 @@ public record LinkName(int namespace, InodeId inode, InodeId parent, Name name) 
     return new LinkName(entry.namespace(), entry.child(), entry.parent(), entry.name());
   }
 
+  /// Returns the range of a namespace's links other than the primary ones.
+  public static RowRange<LinkName> of(int namespace) {
+    return new KeyBytes().int32(namespace).range(Table.LINK_NAME);
+  }
+
   /// Returns the range of a file's links other than the primary one.
   public static RowRange<LinkName> of(int namespace, InodeId inode) {
     return new KeyBytes().inode(namespace, inode).range(Table.LINK_NAME);

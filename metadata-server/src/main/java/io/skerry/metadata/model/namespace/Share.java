@@ -5,8 +5,8 @@ import io.skerry.metadata.model.file.Acl;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 
-/// A grant that is limited to a directory tree (ADR 0047). It follows the directory when that is
-/// moved. Stored in the namespace's [Roles].
+/// A role that is limited to a file or directory tree (ADR 0047). At format level 1, the
+/// namespace's [Roles] store these records; from level 2 on, the shared inode stores a `Grant`.
 ///
 /// @param role READER or WRITER; NONE once the removal has begun
 /// @param grantor uid of the user who added the share
@@ -19,8 +19,11 @@ public record Share(
     int grantor,
     Authority authority,
     long endedMillis) {
-  /// Bounds the directories that one request reads to find the way to a share.
+  /// Bounds the depth of a link's target, and of the paths in the audit log.
   public static final int MAX_DEPTH = 64;
+
+  /// The limit of format level 1.
+  public static final int MAX_PER_NAMESPACE = 1_024;
 
   /// A user or a user group.
   ///

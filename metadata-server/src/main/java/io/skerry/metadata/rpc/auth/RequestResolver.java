@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /// Resolves a call's user, namespace and metadata group, and checks that this server may serve it.
 public final class RequestResolver {
@@ -53,6 +54,7 @@ public final class RequestResolver {
   private final RootGroupCache rootCache;
   private final ImportedNamespaces importedNamespaces;
   private final NamespaceLoad load;
+  private final LongPredicate withdrawn = this::isShareWithdrawn;
 
   private final AccountNames names =
       new AccountNames() {
@@ -82,6 +84,12 @@ public final class RequestResolver {
   ///
   /// @param path the requested path below the root, for error messages; empty if unknown
   public record Location(Namespace namespace, GroupReplica replica, List<String> path) {
+    /// Returns the caller with its grants. The local replica may lag, so they only say whether path
+    /// resolution has to look for shares.
+    public Caller admit(Caller caller) {
+      return replica.readApplied(view -> caller.in(EventLoopStat.restrict(view), namespace));
+    }
+
     /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
     ///   namespace or in one of its shared directories. Path resolution checks which one.
     public void requireRoleOrShare(Caller caller, NamespaceRole needed) {
@@ -159,7 +167,8 @@ public final class RequestResolver {
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
         .orElseGet(() -> snapshot().withHomes(authenticated, user.uid()))
-        .withNames(names);
+        .withNames(names)
+        .withWithdrawals(withdrawn);
   }
 
   /// The limits of a link come from its row, so they end with it or with its namespace's consent.
@@ -174,12 +183,19 @@ public final class RequestResolver {
                 new RpcException(
                     ErrorCode.UNAUTHENTICATED,
                     "the link was revoked or has expired, or its namespace forbids links"));
-    return creator.visitor(link.terms().scope(), new LinkScope(id, link.link().file()));
+    return creator
+        .withWithdrawals(withdrawn)
+        .visitor(link.terms().scope(), new LinkScope(id, link.link().file()));
+  }
+
+  private boolean isShareWithdrawn(long id) {
+    return snapshot().isShareWithdrawn(id);
   }
 
   /// Returns the effective caller with its shares in a namespace.
   public Caller caller(Location location) {
-    return caller().in(location.namespace());
+    Caller caller = caller();
+    return caller.superuser() ? caller : location.admit(caller);
   }
 
   /// Returns whether the caller's credential, if any, covers a namespace.

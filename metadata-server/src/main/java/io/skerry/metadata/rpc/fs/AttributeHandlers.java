@@ -147,7 +147,7 @@ public final class AttributeHandlers implements BindableService {
           ReadAcl.Result acls = new ReadAcl(resolved.caller(), target).execute(view);
           GetAclReply.Builder reply =
               GetAclReply.newBuilder()
-                  .setAttributes(Replies.attributes(acls.inode(), rows))
+                  .setAttributes(new Viewer(view, resolved.caller(), rows).attributes(acls.inode()))
                   .setIndex(index);
           acls.access().forEach(entry -> reply.addAccess(entry(entry, rows)));
           acls.defaults().forEach(entry -> reply.addDefaults(entry(entry, rows)));

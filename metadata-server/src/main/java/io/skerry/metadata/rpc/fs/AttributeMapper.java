@@ -43,7 +43,8 @@ final class AttributeMapper {
         acl(message.getAclList()),
         acl(message.getDefaultAclList()),
         message.getInherit(),
-        message.getMirrored());
+        message.getMirrored(),
+        message.getFromUmask());
   }
 
   List<Acl.Entry> acl(List<AclEntry> messages) {

@@ -175,7 +175,10 @@ final class BatchCalls {
       switch (outcome) {
         case Outcome.Done done -> {
           var step = new GroupCalls.Applied(done, applied.index());
-          result.setAttributes(files.stat(scope.resolved().location(), step, view).getAttributes());
+          result.setAttributes(
+              files
+                  .stat(scope.resolved().location(), scope.resolved().caller(), step, view)
+                  .getAttributes());
         }
         case Outcome.Rejected(ErrorCode code, String message) ->
             result.setError(ErrorDetail.newBuilder().setCode(code.number()).setMessage(message));

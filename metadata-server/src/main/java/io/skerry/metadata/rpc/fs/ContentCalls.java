@@ -222,7 +222,7 @@ public final class ContentCalls {
           if (request.getRequireLinked()) {
             requireLinked(view, command);
           }
-          return files.stat(location, applied, view).toBuilder()
+          return files.stat(location, caller, applied, view).toBuilder()
               .setCommittedVersion(applied.outcome().ids().get(1))
               .build();
         });
@@ -293,7 +293,7 @@ public final class ContentCalls {
         (applied, view) -> {
           List<Long> results = applied.outcome().ids();
           return CloneTreeReply.newBuilder()
-              .setDirectory(files.stat(resolved.location(), applied, view))
+              .setDirectory(files.stat(resolved.location(), resolved.caller(), applied, view))
               .setFiles(results.get(2).intValue())
               .setDirectories(results.get(3).intValue())
               .setOthers(results.get(4).intValue())

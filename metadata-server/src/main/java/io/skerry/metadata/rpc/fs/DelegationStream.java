@@ -183,9 +183,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
             .namespace(lease.namespace().name())
             .filter(it -> it.id() == lease.namespace().id())
             .orElseThrow(RpcException::namespaceDeleted);
-    caller = caller.in(current);
-    new RequestResolver.Location(current, lease.replica(), List.of())
-        .requireRoleOrShare(caller, NamespaceRole.READER);
+    var location = new RequestResolver.Location(current, lease.replica(), List.of());
+    caller = location.admit(caller);
+    location.requireRoleOrShare(caller, NamespaceRole.READER);
     if (!caller.grants().equals(authorizedGrants)) {
       throw RpcException.retry("the user's shares have changed");
     }

@@ -88,7 +88,11 @@ final class FileCalls {
       ClientCommand command,
       Responses.PendingCall<StatReply> call) {
     submit(
-        resolved, id, command, call, (applied, view) -> stat(resolved.location(), applied, view));
+        resolved,
+        id,
+        command,
+        call,
+        (applied, view) -> stat(resolved.location(), resolved.caller(), applied, view));
   }
 
   /// Submits a command and responds with its Raft index only.
@@ -112,11 +116,16 @@ final class FileCalls {
 
   /// Returns the current attributes of the inode named by the outcome's first ID. If the inode was
   /// deleted before a retry, the response still reports success.
-  StatReply stat(RequestResolver.Location location, GroupCalls.Applied applied, StateReader state) {
+  StatReply stat(
+      RequestResolver.Location location,
+      Caller caller,
+      GroupCalls.Applied applied,
+      StateReader state) {
     InodeId id = new InodeId(applied.id());
     return state
         .get(Inode.key(location.namespace().id(), id))
-        .map(inode -> Replies.stat(inode, resolver.snapshot(), applied.index()))
+        .map(inode ->
+            Replies.stat(new Viewer(state, caller, resolver.snapshot()), inode, applied.index()))
         .orElseGet(() -> Replies.deletedInode(id, applied.index()));
   }
 

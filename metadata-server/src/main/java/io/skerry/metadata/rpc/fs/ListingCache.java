@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -53,11 +54,15 @@ final class ListingCache {
   /// @param index the Raft index that `rows` reflects
   ListReply list(ListDirectory query, StateReader rows, long index, RootGroupSnapshot root)
       throws RejectedException {
+    Viewer viewer = new Viewer(rows, query.caller(), root);
     Optional<ListDirectory.Page> routes = query.routes(rows);
     if (routes.isPresent()) {
-      return Replies.page(routes.get(), root, index, query.namesOnly());
+      return Replies.page(routes.get(), viewer, index, query.namesOnly());
     }
     Inode directory = query.directory(rows);
+    if (query.caller().link().isPresent()) {
+      return Replies.page(query.page(rows, directory), viewer, index, query.namesOnly());
+    }
     PageKey key =
         new PageKey(
             directory.namespace(), directory.id(), query.after(), query.limit(), query.namesOnly());
@@ -69,8 +74,10 @@ final class ListingCache {
       return cached.get().reply().toBuilder().setIndex(index).build();
     }
     ListDirectory.Page page = query.page(rows, directory);
-    ListReply reply = Replies.page(page, root, index, query.namesOnly());
-    if (page.entries().size() < MIN_ENTRIES || !directory.id().isLive()) {
+    ListReply reply = Replies.page(page, viewer, index, query.namesOnly());
+    if (page.entries().size() < MIN_ENTRIES
+        || !directory.id().isLive()
+        || page.entries().stream().anyMatch(it -> Privacy.isShownByLocation(it.inode()))) {
       pages.invalidate(key);
     } else if (slot.isEmpty()) {
       pages.put(key, Optional.empty());

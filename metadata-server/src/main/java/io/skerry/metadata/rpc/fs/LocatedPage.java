@@ -34,7 +34,9 @@ final class LocatedPage {
   ListReply build(ListDirectory query) throws RejectedException {
     LocateEntries.Located located = new LocateEntries(query, MAX_EXTENTS).execute(view);
     ListReply.Builder reply =
-        Replies.page(located.page(), root, view.index(), query.namesOnly()).toBuilder();
+        Replies.page(
+            located.page(), new Viewer(view, query.caller(), root), view.index(), query.namesOnly())
+            .toBuilder();
     for (int i = 0; i < located.layouts().size(); i++) {
       located
           .layouts()

@@ -121,7 +121,8 @@ final class MetadataReads {
 
   private StatReply statExisting(Lookup query, StateReader rows, long index)
       throws RejectedException {
-    return Replies.stat(query.execute(rows), resolver.snapshot(), index);
+    return Replies.stat(
+        new Viewer(rows, query.caller(), resolver.snapshot()), query.execute(rows), index);
   }
 
   /// Reports a missing file as a result instead of an error, so that the client can cache it.
@@ -169,13 +170,19 @@ final class MetadataReads {
     FindNames query =
         new FindNames(
             resolved.caller(), resolved.target(), request.getText(), cursor, MAX_SEARCHED_ENTRIES);
-    FindNames.Page page = calls.scan(resolved.location().replica(), query::execute);
+    return calls.scan(
+        resolved.location().replica(),
+        view ->
+            matches(query.execute(view), new Viewer(view, resolved.caller(), resolver.snapshot())));
+  }
+
+  private static FindNamesReply matches(FindNames.Page page, Viewer viewer) {
     FindNamesReply.Builder reply = FindNamesReply.newBuilder();
     for (FindNames.Match match : page.matches()) {
       reply
           .addMatchesBuilder()
           .setName(match.path().stream().map(Name::value).collect(Collectors.joining("/")))
-          .setAttributes(Replies.attributes(match.inode(), resolver.snapshot()));
+          .setAttributes(viewer.attributes(match.inode()));
     }
     return reply
         .setUnreadableDirectories(page.inaccessible())

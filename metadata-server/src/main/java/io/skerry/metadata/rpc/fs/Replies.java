@@ -23,7 +23,6 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.rules.chunk.Reservations;
 import io.skerry.metadata.rules.chunk.StoredCopies;
-import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
@@ -74,31 +73,6 @@ public final class Replies {
   /// Chunk grants and the addresses of the storage nodes that they refer to.
   public record ChunkGrants(List<ChunkGrant> grants, List<NodeAddress> nodes) {}
 
-  static Attributes attributes(Inode inode, RootGroupSnapshot rows) {
-    return Attributes.newBuilder()
-        .setInode(inode.id().value())
-        .setType(FileType.forNumber(inode.type().number()))
-        .setMode(inode.ownership().mode())
-        .setUid(inode.ownership().uid())
-        .setGid(inode.ownership().gid())
-        .setOwner(rows.userName(inode.ownership().uid()))
-        .setGroup(rows.groupName(inode.ownership().gid()))
-        .setSize(inode.size())
-        .setHoleBytes(inode.extras().holeBytes())
-        .setLinks(inode.links())
-        .setAtimeNanos(inode.times().atimeNanos())
-        .setMtimeNanos(inode.times().mtimeNanos())
-        .setCtimeNanos(inode.times().ctimeNanos())
-        .setVersion(inode.version())
-        .setLinkTarget(inode.linkTarget())
-        .setDevice(inode.extras().device())
-        .setAcl(inode.extras().acl() != 0 || inode.extras().defaultAcl() != 0)
-        .setAclId(inode.extras().acl())
-        .setNoExtendedAttributes(
-            inode.extras().attributeBytes() == 0 && !SystemAttribute.exists(inode))
-        .build();
-  }
-
   private static Attributes idAndType(Inode inode) {
     return Attributes.newBuilder()
         .setInode(inode.id().value())
@@ -106,8 +80,8 @@ public final class Replies {
         .build();
   }
 
-  static StatReply stat(Inode inode, RootGroupSnapshot rows, long index) {
-    return StatReply.newBuilder().setAttributes(attributes(inode, rows)).setIndex(index).build();
+  static StatReply stat(Viewer viewer, Inode inode, long index) {
+    return StatReply.newBuilder().setAttributes(viewer.attributes(inode)).setIndex(index).build();
   }
 
   /// Returns a placeholder response for an inode that was deleted after the command was applied.
@@ -126,15 +100,15 @@ public final class Replies {
         .orElseThrow(() -> RpcException.stale("the file was deleted concurrently"));
   }
 
-  static ListReply page(
-      ListDirectory.Page page, RootGroupSnapshot rows, long index, boolean namesOnly) {
+  static ListReply page(ListDirectory.Page page, Viewer viewer, long index, boolean namesOnly) {
     ListReply.Builder reply = ListReply.newBuilder().setIndex(index).setMore(page.more());
     int bytes = 0;
     for (ListDirectory.Entry entry : page.entries()) {
       Entry next =
           Entry.newBuilder()
               .setName(entry.name().value())
-              .setAttributes(namesOnly ? idAndType(entry.inode()) : attributes(entry.inode(), rows))
+              .setAttributes(
+                  namesOnly ? idAndType(entry.inode()) : viewer.attributes(entry.inode()))
               .build();
       bytes += next.getSerializedSize();
       if (bytes > MAX_PAGE_BYTES && reply.getEntriesCount() > 0) {
@@ -154,7 +128,7 @@ public final class Replies {
     ReadGrants reads = new ReadGrants(grants, state, rows, content.namespace(), reader);
     OpenFileReply.Builder reply =
         OpenFileReply.newBuilder()
-            .setAttributes(attributes(content.inode(), rows))
+            .setAttributes(new Viewer(state, reader.caller(), rows).attributes(content.inode()))
             .setMoreExtents(content.moreExtents())
             .setBlockBytes(content.namespace().policy().blockBytes())
             .setLayoutVersion(content.layout())
@@ -266,7 +240,7 @@ public final class Replies {
     ChunkGrants allocated = allocationGrants(view, applied.outcome().chunks(), caller, writer);
     long ttlMillis = ReadHandles.ttlMillis(view, caller, inode);
     return WriteHandleReply.newBuilder()
-        .setAttributes(attributes(inode, writer.rows()))
+        .setAttributes(new Viewer(view, caller, writer.rows()).attributes(inode))
         .setKey(key(key, namespace))
         .addAllGrants(allocated.grants())
         .addAllNodes(allocated.nodes())

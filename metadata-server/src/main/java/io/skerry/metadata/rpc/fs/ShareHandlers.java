@@ -3,20 +3,22 @@ package io.skerry.metadata.rpc.fs;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.policy.SetShare;
-import io.skerry.metadata.command.share.ReapplyShares;
-import io.skerry.metadata.command.share.UpdateShareAcls;
-import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.command.share.AddShare;
+import io.skerry.metadata.command.share.RemoveShare;
+import io.skerry.metadata.command.withdrawal.WithdrawShare;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
-import io.skerry.metadata.query.InspectShare;
-import io.skerry.metadata.query.ListShares;
+import io.skerry.metadata.query.Lookup;
+import io.skerry.metadata.query.RemainingAccess;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
@@ -24,39 +26,36 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
-import io.skerry.metadata.rules.cluster.Namespaces;
-import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.share.TreePage;
-import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.rpc.ListSharesReply;
-import io.skerry.proto.rpc.ListSharesRequest;
+import io.skerry.metadata.rules.share.ShareAuthority;
 import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.PutShareReply;
 import io.skerry.proto.rpc.ReapplySharesRequest;
-import io.skerry.proto.rpc.SetShareRequest;
+import io.skerry.proto.rpc.ShareChangeRequest;
 import io.skerry.proto.rpc.ShareRef;
 import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.StatReply;
-import io.skerry.proto.rpc.UpdateShareAclsReply;
-import io.skerry.proto.rpc.UpdateShareAclsRequest;
-import io.skerry.proto.types.Name;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.PosixId;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// gRPC handlers for shares (ADR 0047). The root group stores a share, and the namespace's metadata
-/// group its directory and ACLs.
+/// gRPC handlers for shares (ADR 0047). The namespace's metadata group stores a share in its inode,
+/// and the root group records its withdrawal.
 public final class ShareHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
+  private final SecureRandom random = new SecureRandom();
 
   public ShareHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -68,66 +67,139 @@ public final class ShareHandlers implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(ShareServiceGrpc.getServiceDescriptor())
-        .unary(ShareServiceGrpc.getSetShareMethod(), this::set)
-        .unary(ShareServiceGrpc.getListSharesMethod(), this::list)
-        .async(ShareServiceGrpc.getUpdateShareAclsMethod(), this::updateAcls)
-        .async(ShareServiceGrpc.getReapplySharesMethod(), this::reapply)
+        .unary(ShareServiceGrpc.getWithdrawShareMethod(), this::withdraw)
+        .unary(ShareServiceGrpc.getPutShareMethod(), this::put)
+        .unary(ShareServiceGrpc.getListSharesMethod(), new ShareListing(resolver, calls)::list)
+        .unary(
+            ShareServiceGrpc.getSetShareMethod(),
+            _ -> {
+              throw outdated();
+            })
+        .unary(
+            ShareServiceGrpc.getUpdateShareAclsMethod(),
+            _ -> {
+              throw outdated();
+            })
+        .unary(ShareServiceGrpc.getReapplySharesMethod(), this::stat)
         .build();
   }
 
-  private MutationReply set(SetShareRequest request) {
+  private static RpcException outdated() {
+    return new RpcException(
+        ErrorCode.NOT_SUPPORTED, "changing a share needs Skerry 0.2; upgrade this program");
+  }
+
+  private MutationReply withdraw(ShareChangeRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
     ShareRef ref = request.getShare();
     RequestResolver.Location location =
         resolver.locateFiles(ref.getNamespace(), Optional.of(Duration.ZERO), List.of());
     Caller caller = resolver.caller(location);
-    Optional<NamespaceRole> role =
-        request.hasRole()
-            ? Optional.of(
-                NamespaceRole.ofNumber(request.getRole())
-                    .orElseThrow(() -> RpcException.invalid("unknown namespace role")))
-            : Optional.empty();
-    var query =
-        new InspectShare(
-            caller,
-            location.namespace(),
-            RequestMapper.inode(ref.getDirectory()),
-            role.orElse(NamespaceRole.NONE));
-    SetShare.Directory directory =
+    Share.Grantee grantee = grantee(ref);
+    NamespaceRole role = role(request);
+    InodeId inode = RequestMapper.inode(ref.getDirectory());
+    requireUnscoped(caller);
+    Optional<Grant> old =
         calls.scan(
             location.replica(),
             view -> {
-              Namespaces.requireOwnPolicy(view.forHistory(), location.namespace().id());
-              return query.execute(view.forHistory());
+              var rules = new ShareAuthority(view.forHistory(), caller, location.namespace());
+              rules.requireChangeable();
+              Optional<Grant> found =
+                  view.forHistory()
+                      .get(Inode.key(location.namespace().id(), inode))
+                      .flatMap(it -> it.sharing().grant(grantee))
+                      .filter(it -> !role.includes(it.role()));
+              if (found.isPresent() || role == NamespaceRole.NONE) {
+                var _ = rules.requireRemovable(inode, grantee);
+              }
+              return found;
             });
-    ClientCommand command =
-        new SetShare(
-            mutations.nowMillis(),
-            caller,
-            location.namespace().id(),
-            grantee(ref),
-            role,
-            directory);
-    // The path comes last, so that its names cannot pass for arguments.
-    return Audit.recordChange(
-        "SetShare %s %s inode=%d %s"
-            .formatted(
-                caller.names().of(grantee(ref)),
-                role.map(NamespaceRole::toString).orElse("deleted"),
-                directory.id().value(),
-                path(location, directory)),
-        () -> mutations.submit(root, caller, request.getId(), command).toReply());
+    return old.map(it ->
+            new WithdrawShare(
+                mutations.nowMillis(), role == NamespaceRole.NONE ? it.id() : it.writeId()))
+        .map(it -> mutations.submitWithoutSession(root, caller, it).toReply())
+        .orElse(MutationReply.getDefaultInstance());
   }
 
-  private String path(RequestResolver.Location location, SetShare.Directory directory) {
+  private PutShareReply put(ShareChangeRequest request) {
+    RootGroupSnapshot rows = resolver.linearizableSnapshot();
+    ShareRef ref = request.getShare();
+    RequestResolver.Location location = resolver.locateFiles(ref.getNamespace());
     Namespace namespace = location.namespace();
-    return calls
-        .scan(
-            location.replica(),
-            view -> Ancestry.of(view.forHistory(), namespace.id(), directory.id(), Share.MAX_DEPTH))
-        .map(it -> it.path(namespace))
-        .orElse('/' + namespace.name());
+    Caller caller = resolver.caller(location);
+    Share.Grantee grantee = grantee(ref);
+    requireUnscoped(caller);
+    Caller member = member(rows, caller, grantee);
+    NamespaceRole role = role(request);
+    InodeId inode = RequestMapper.inode(ref.getDirectory());
+    ClientCommand command =
+        role == NamespaceRole.NONE
+            ? new RemoveShare(mutations.nowNanos(), caller, namespace, inode, grantee)
+            : new AddShare(
+                mutations.nowNanos(),
+                caller,
+                namespace,
+                RequestMapper.target(request.getFile(), namespace, caller),
+                grantee,
+                role,
+                Permissions.role(member, namespace),
+                new AddShare.Ids(newId(), newId()));
+    String path =
+        calls
+            .scan(
+                location.replica(),
+                view -> Ancestry.of(view.forHistory(), namespace.id(), inode, Share.MAX_DEPTH))
+            .map(it -> it.path(namespace))
+            .orElse('/' + namespace.name());
+    // The path comes last, so that its names cannot pass for arguments.
+    String action =
+        "SetShare %s %s inode=%d %s"
+            .formatted(caller.names().of(grantee), role, inode.value(), path);
+    GroupCalls.Applied applied =
+        Audit.recordChange(
+            action, () -> mutations.submit(location.replica(), caller, request.getId(), command));
+    var reply = PutShareReply.newBuilder().setIndex(applied.index()).setChanged(applied.id() != 0);
+    if (role == NamespaceRole.NONE) {
+      var query = new RemainingAccess(member, namespace, inode);
+      reply.addAllRemaining(
+          calls.scan(location.replica(), view -> query.execute(view.forHistory())));
+    }
+    return reply.build();
+  }
+
+  private static void requireUnscoped(Caller caller) {
+    if (!caller.scope().equals(TokenScope.FULL) || caller.isMirror()) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED,
+          "changing a share is outside the credential's scope: " + caller.scope());
+    }
+  }
+
+  private long newId() {
+    return random.nextLong(1, Long.MAX_VALUE);
+  }
+
+  /// Returns a caller who stands for a user, or for a group's member who has nothing else.
+  private static Caller member(RootGroupSnapshot rows, Caller caller, Share.Grantee grantee) {
+    Optional<User> user =
+        grantee.tag() == Acl.Tag.USER
+            ? rows.account(Role.USER, rows.userName(grantee.id()))
+            : Optional.empty();
+    int gid = grantee.tag() == Acl.Tag.GROUP ? grantee.id() : PosixId.INVALID;
+    return user.map(
+            it -> rows.withHomes(new Caller("", it.uid(), it.gid(), it.groups(), false), it.uid()))
+        .orElseGet(() ->
+            rows.withHomes(new Caller("", PosixId.INVALID, gid, List.of(), false), caller.uid()))
+        .withNames(caller.names())
+        .withWithdrawals(caller.withdrawn());
+  }
+
+  private static NamespaceRole role(ShareChangeRequest request) {
+    return NamespaceRole.ofNumber(request.getRole())
+        .filter(it -> it != NamespaceRole.OWNER)
+        .orElseThrow(() -> RpcException.invalid("a share gives the reader or the writer role"));
   }
 
   private Share.Grantee grantee(ShareRef ref) {
@@ -143,103 +215,14 @@ public final class ShareHandlers implements BindableService {
     throw RpcException.invalid("the grantee must be user:NAME or group:NAME");
   }
 
-  private ListSharesReply list(ListSharesRequest request) {
-    BlockingPolicy.requireBlockingThread();
-    var _ = resolver.root();
-    List<Namespace> namespaces = resolver.linearizableSnapshot().namespaces();
-    if (!request.getNamespace().isEmpty()) {
-      namespaces =
-          List.of(
-              resolver
-                  .locateFiles(request.getNamespace(), Optional.of(Duration.ZERO), List.of())
-                  .namespace());
-    }
-    ListSharesReply.Builder reply = ListSharesReply.newBuilder();
-    for (Namespace namespace : namespaces) {
-      if (!namespace.roles().shares().isEmpty() && resolver.isInScope(namespace.name())) {
-        Caller caller = resolver.caller().in(namespace);
-        var query = new ListShares(caller, namespace);
-        for (ListShares.Entry entry :
-            calls.scan(
-                resolver.replica(namespace.group()), view -> query.execute(view.forHistory()))) {
-          Share share = entry.share();
-          reply
-              .addSharesBuilder()
-              .setPath(entry.path().orElse(""))
-              .setRole(share.role().number())
-              .setGrantor(caller.names().user(share.grantor()))
-              .getShareBuilder()
-              .setNamespace(namespace.name())
-              .setDirectory(share.directory().value())
-              .setGrantee(caller.names().of(share.grantee()));
-        }
-      }
-    }
-    return reply.build();
-  }
-
-  private void updateAcls(
-      UpdateShareAclsRequest request, Responses.PendingCall<UpdateShareAclsReply> call) {
-    var _ = resolver.linearizableSnapshot();
-    ShareRef ref = request.getShare();
-    RequestResolver.Location location = resolver.locateFiles(ref.getNamespace());
-    Namespace namespace = location.namespace();
-    Caller caller = resolver.caller(location);
-    Share share =
-        namespace
-            .roles()
-            .share(RequestMapper.inode(ref.getDirectory()), grantee(ref))
-            .orElseThrow(() -> RpcException.notFound("the share has been removed"));
-    List<Name> cursor = request.getCursorList().stream().map(RequestMapper::name).toList();
-    TreePage page =
-        calls.scan(location.replica(), view -> page(view, caller, namespace, share, cursor));
-    ClientCommand command =
-        new UpdateShareAcls(
-            mutations.nowNanos(), caller, namespace.id(), share, cursor.isEmpty(), page.entries());
-    mutations.submit(
-        new Mutations.Mutation(location, caller, request.getId(), command),
-        call,
-        (applied, view) -> reply(view, namespace, page, applied.outcome().ids()));
-  }
-
-  private static TreePage page(
-      StateReader state, Caller caller, Namespace namespace, Share share, List<Name> cursor)
-      throws RejectedException {
-    Inode root =
-        new PathWalk(state, caller)
-            .resolve(new FileTarget(namespace.id(), share.directory(), List.of()));
-    if (!Permissions.isOwnerOrSuperuser(caller, root) && share.grantor() != caller.uid()) {
-      Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
-    }
-    return TreePage.read(state, caller, root, cursor, UpdateShareAcls.MAX_ENTRIES);
-  }
-
-  /// The outcome of a retried request may refer to an earlier, slightly different page.
-  private static UpdateShareAclsReply reply(
-      StateReader state, Namespace namespace, TreePage page, List<Long> outcome) {
-    UpdateShareAclsReply.Builder reply =
-        UpdateShareAclsReply.newBuilder()
-            .addAllCursor(page.cursor().stream().map(Name::value).toList())
-            .setVisited(page.entries().size())
-            .setChanged(outcome.get(0).intValue())
-            .setOpened(outcome.get(1).intValue())
-            .setRestricted(outcome.get(2).intValue())
-            .setUnreadable(page.unreadable());
-    for (long position : outcome.subList(3, outcome.size())) {
-      if (position < page.entries().size()) {
-        Dentry entry = page.entries().get((int) position);
-        Ancestry.of(state, namespace.id(), entry.parent(), Share.MAX_DEPTH)
-            .ifPresent(it -> reply.addOpenedPaths(it.path(namespace) + "/" + entry.name()));
-      }
-    }
-    return reply.build();
-  }
-
-  private void reapply(ReapplySharesRequest request, Responses.PendingCall<StatReply> call) {
-    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    ClientCommand command =
-        new ReapplyShares(
-            mutations.nowNanos(), resolved.caller(), resolved.target(), request.getKeepMask());
-    files.submitForStat(resolved, request.getId(), command, call);
+  private StatReply stat(ReapplySharesRequest request) {
+    FileCalls.ResolvedFile file = files.resolve(request.getFile());
+    return calls.read(
+        file.location().replica(),
+        view ->
+            Replies.stat(
+                new Viewer(view, file.caller(), resolver.snapshot()),
+                new Lookup(file.caller(), file.target()).execute(view),
+                view.index()));
   }
 }

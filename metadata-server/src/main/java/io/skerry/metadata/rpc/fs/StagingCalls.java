@@ -116,7 +116,7 @@ final class StagingCalls {
         call,
         (applied, view) -> {
           List<Long> ids = applied.outcome().ids();
-          StatReply file = files.stat(resolved.location(), applied, view);
+          StatReply file = files.stat(resolved.location(), resolved.caller(), applied, view);
           return ExtendStagedFileReply.newBuilder()
               .setFile(file.toBuilder().setCommittedVersion(ids.get(1)))
               .setEnd(ids.get(2))
@@ -163,7 +163,7 @@ final class StagingCalls {
         command,
         call,
         (applied, view) ->
-            files.stat(resolved.location(), applied, view).toBuilder()
+            files.stat(resolved.location(), resolved.caller(), applied, view).toBuilder()
                 .setCommittedVersion(applied.outcome().ids().get(1))
                 .build());
   }

@@ -66,21 +66,26 @@ public final class TrashHandlers implements BindableService {
             path.toString(),
             before,
             limit);
-    ListTrash.Page page = calls.scan(resolved.location().replica(), query::execute);
-    ListTrashReply.Builder reply = ListTrashReply.newBuilder().setNext(page.next());
-    page.entries().forEach(found -> reply.addEntries(entry(found)));
-    return reply.build();
+    return calls.scan(
+        resolved.location().replica(),
+        view -> {
+          ListTrash.Page page = query.execute(view);
+          var viewer = new Viewer(view.forHistory(), resolved.caller(), resolver.snapshot());
+          ListTrashReply.Builder reply = ListTrashReply.newBuilder().setNext(page.next());
+          page.entries().forEach(found -> reply.addEntries(entry(found, viewer)));
+          return reply.build();
+        });
   }
 
   private static FileRef root(String namespace) {
     return FileRef.newBuilder().setNamespace(namespace).build();
   }
 
-  private TrashEntry entry(ListTrash.Entry found) {
+  private TrashEntry entry(ListTrash.Entry found, Viewer viewer) {
     return TrashEntry.newBuilder()
         .setNumber(found.row().number())
         .setPath(found.path())
-        .setAttributes(Replies.attributes(found.inode(), resolver.snapshot()))
+        .setAttributes(viewer.attributes(found.inode()))
         .setParent(found.row().parent().value())
         .setParentExists(found.inPlace())
         .setRemovedBy(resolver.snapshot().userName(found.row().uid()))

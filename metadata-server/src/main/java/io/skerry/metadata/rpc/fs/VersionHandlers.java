@@ -23,6 +23,7 @@ import io.skerry.proto.rpc.PurgeVersionsRequest;
 import io.skerry.proto.rpc.VersionEntry;
 import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.Name;
+import java.util.List;
 import java.util.Optional;
 
 /// gRPC handlers that list and purge file versions.
@@ -53,14 +54,23 @@ public final class VersionHandlers implements BindableService {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     ListVersions query = new ListVersions(resolved.caller(), resolved.target());
+    return calls.scan(
+        resolved.location().replica(),
+        view ->
+            reply(
+                query.execute(view),
+                new Viewer(view.forHistory(), resolved.caller(), resolver.snapshot())));
+  }
+
+  private ListVersionsReply reply(List<ListVersions.Entry> versions, Viewer viewer) {
     ListVersionsReply.Builder reply = ListVersionsReply.newBuilder();
-    for (ListVersions.Entry found : calls.scan(resolved.location().replica(), query::execute)) {
+    for (ListVersions.Entry found : versions) {
       Inode file = found.file();
       LastWrite write = LastWrite.of(file);
       reply.addEntries(
           VersionEntry.newBuilder()
               .setGeneration(found.generation())
-              .setAttributes(Replies.attributes(file, resolver.snapshot()))
+              .setAttributes(viewer.attributes(file))
               .setAuthor(resolver.snapshot().userName(write.uid()))
               .setWrittenNanos(write.nanos())
               .setPermissionsChanged(

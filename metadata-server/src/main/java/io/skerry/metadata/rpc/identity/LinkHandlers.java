@@ -3,8 +3,10 @@ package io.skerry.metadata.rpc.identity;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateCredential;
+import io.skerry.metadata.command.share.BindLink;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.InspectLink;
 import io.skerry.metadata.query.ListLinks;
@@ -12,6 +14,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
@@ -29,13 +32,16 @@ import io.skerry.proto.rpc.LinkInfo;
 import io.skerry.proto.rpc.LinkServiceGrpc;
 import io.skerry.proto.rpc.ListLinksReply;
 import io.skerry.proto.rpc.ListLinksRequest;
+import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.auth.Impersonation;
 import io.skerry.transport.security.PresentedCredential;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +74,7 @@ public final class LinkHandlers implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(LinkServiceGrpc.getServiceDescriptor())
+        .async(LinkServiceGrpc.getBindLinkMethod(), this::bind)
         .unary(LinkServiceGrpc.getCreateLinkMethod(), this::create)
         .unary(LinkServiceGrpc.getCheckLinkMethod(), this::check)
         .unary(LinkServiceGrpc.getListLinksMethod(), this::list)
@@ -110,16 +117,52 @@ public final class LinkHandlers implements BindableService {
     }
   }
 
-  private CreateLinkReply create(CreateLinkRequest request) {
-    GroupReplica root = resolver.root();
+  private void bind(CreateLinkRequest request, Responses.PendingCall<MutationReply> call) {
+    long id = linkId(secret(request));
+    Caller caller = approve(request.getTarget()).caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getTarget().getNamespace());
+    Namespace namespace = location.namespace();
+    var target =
+        new InspectLink(
+            caller, namespace, RequestMapper.target(request.getTarget(), namespace, caller));
+    RootGroupSnapshot rows = resolver.snapshot();
+    long now = mutations.nowMillis();
+    var command =
+        new BindLink(
+            mutations.nowNanos(),
+            target,
+            id,
+            it -> rows.usableLink(HexFormat.of().toHexDigits(it), now).isPresent());
+    mutations.submit(
+        new Mutations.Mutation(location, caller, request.getId(), command),
+        call,
+        (applied, _) -> applied.toReply());
+  }
+
+  private static String secret(CreateLinkRequest request) {
     if (request.getSeed().size() != SEED_BYTES) {
       throw RpcException.invalid("the seed has an invalid length");
     }
+    return LinkSecrets.secret(RequestResolver.identity().name(), request.getSeed().toByteArray());
+  }
+
+  private static long linkId(String secret) {
+    return Sharing.Link.idOf(Credential.idOf(LinkSecrets.hash(secret)));
+  }
+
+  private CreateLinkReply create(CreateLinkRequest request) {
+    GroupReplica root = resolver.root();
+    String secret = secret(request);
     Approval approval = approve(request.getTarget());
     Caller caller = approval.caller();
     InspectLink.Result target = approval.target();
-    String secret =
-        LinkSecrets.secret(RequestResolver.identity().name(), request.getSeed().toByteArray());
+    if (resolver.snapshot().formatLevel() >= FormatLevel.RELEASE_0_2
+        && target.inode().sharing().link(linkId(secret)).isEmpty()) {
+      throw new RpcException(
+          ErrorCode.STALE,
+          "the target was replaced meanwhile, or this program is older than 0.2 and must be"
+              + " upgraded");
+    }
     Credential link = row(request, target, secret);
     mutations.submit(root, caller, request.getId(), new CreateCredential(caller, link));
     Audit.record(
@@ -174,9 +217,13 @@ public final class LinkHandlers implements BindableService {
       if (!links.isEmpty()
           && resolver.isInScope(namespace.name())
           && overlap('/' + namespace.name(), request.getPath())) {
-        var query = new ListLinks(user.in(namespace), namespace, links);
+
         calls
-            .scan(resolver.replica(namespace.group()), view -> query.execute(view.forHistory()))
+            .scan(
+                resolver.replica(namespace.group()),
+                view ->
+                    new ListLinks(user.in(view.forHistory(), namespace), namespace, links)
+                        .execute(view.forHistory()))
             .stream()
             .filter(it -> overlap(it.path(), request.getPath()))
             .forEach(it -> found.add(info(it.link(), it.path(), personal && it.revocable())));

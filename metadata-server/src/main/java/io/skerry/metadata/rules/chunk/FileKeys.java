@@ -2,6 +2,7 @@ package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.keys.Reencryption;
 import io.skerry.metadata.model.keys.WrappedKey;
@@ -39,7 +40,8 @@ public final class FileKeys {
         old.uid() != updated.uid()
             || old.gid() != updated.gid()
             || before.extras().acl() != after.extras().acl()
-            || (old.mode() & ~updated.mode() & ANY_READ) != 0;
+            || (old.mode() & ~updated.mode() & ANY_READ) != 0
+            || (old.origin() == ModeOrigin.DEFAULT && updated.origin() != ModeOrigin.DEFAULT);
     return restricted && after.fileKey() != 0
         ? after.withExtras(after.extras().withKeyExposed(true))
         : after;

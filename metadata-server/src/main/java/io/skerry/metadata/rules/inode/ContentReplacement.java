@@ -5,6 +5,7 @@ import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
@@ -76,14 +77,15 @@ public record ContentReplacement(Overlay state, long nowNanos) {
     long acl = acls.acquire(Acls.entries(state, file.namespace(), file.extras().acl()));
     acls.release(data.extras().acl());
     Inodes inodes = new Inodes(state, nowNanos);
-    inodes.detach(inodes.releaseKey(file).withCtime(nowNanos));
+    inodes.detach(inodes.releaseKey(file).withSharing(Sharing.NONE).withCtime(nowNanos));
     return data.withLinks(file.links())
         .withTimes(file.times())
         .withExtras(
             data.extras()
                 .withAcl(acl)
                 .withAttributeBytes(file.extras().attributeBytes())
-                .withQuota(file.extras().quota()));
+                .withQuota(file.extras().quota()))
+        .withSharing(file.sharing());
   }
 
   private void moveLink(InodeId parent, Name name, Inode data) {

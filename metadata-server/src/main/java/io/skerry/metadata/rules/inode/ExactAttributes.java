@@ -3,11 +3,15 @@ package io.skerry.metadata.rules.inode;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -25,6 +29,7 @@ import java.util.OptionalLong;
 /// @param mode overrides the corresponding entries of `acl`; ignored for a symbolic link
 /// @param xattrs extended attributes to set; others are kept unless `replaceXattrs` is set
 /// @param inherit whether to keep the mode and ACLs that a new inode has derived from its parent
+/// @param fromUmask whether `mode` is only the result of a umask, and so makes nothing private
 public record ExactAttributes(
     int mode,
     OptionalLong atimeNanos,
@@ -35,7 +40,8 @@ public record ExactAttributes(
     List<Acl.Entry> acl,
     List<Acl.Entry> defaultAcl,
     boolean inherit,
-    boolean replaceXattrs) {
+    boolean replaceXattrs,
+    boolean fromUmask) {
   /// Returns attributes with these permission bits and no ACL.
   public static ExactAttributes ofMode(int mode) {
     return new ExactAttributes(
@@ -48,7 +54,13 @@ public record ExactAttributes(
         List.of(),
         List.of(),
         /* inherit= */ false,
-        /* replaceXattrs= */ false);
+        /* replaceXattrs= */ false,
+        /* fromUmask= */ false);
+  }
+
+  /// Returns the mode as a program would request it for a new entry.
+  public Mode requestedMode() {
+    return fromUmask ? new Mode(mode | 044, ~mode & 044) : Mode.of(mode);
   }
 
   /// Stores and returns the inode with these attributes. Extended attributes need no write
@@ -58,10 +70,12 @@ public record ExactAttributes(
   public Inode apply(Overlay state, Caller caller, Inode inode, long nowNanos)
       throws RejectedException {
     Permissions.requireOwner(caller, inode);
-    Inode changed = withAcls(state, inode.withOwnership(ownership(caller, inode)));
+    Inode changed =
+        withOrigin(state, inode, withAcls(state, inode.withOwnership(ownership(caller, inode))));
     if (!changed.ownership().equals(inode.ownership())
         || changed.extras().acl() != inode.extras().acl()) {
       changed = Trash.withWatermark(state, FileKeys.markExposedIfRestricted(inode, changed));
+      changed = new Offers(state, caller).offeredInPlace(changed);
     }
     if (replaceXattrs) {
       ExtendedAttributes.deleteAll(state, changed);
@@ -91,6 +105,21 @@ public record ExactAttributes(
     changed = changed.withTimes(new Inode.Times(atime, mtime, nowNanos));
     state.put(changed);
     return changed;
+  }
+
+  /// A umask never makes an existing entry private, or a private one shared.
+  private Inode withOrigin(Overlay state, Inode before, Inode after) {
+    boolean wasPrivate =
+        state
+            .before(before.key())
+            .filter(it -> it.links() > 0 && Privacy.isPrivate(state, it))
+            .isPresent();
+    if (fromUmask && wasPrivate) {
+      return after.withOwnership(Privacy.restricted(after.ownership()));
+    }
+    return fromUmask && Privacy.isRecorded(state) && Privacy.isPrivate(state, after)
+        ? after.withOwnership(after.ownership().withOrigin(ModeOrigin.DEFAULT))
+        : after;
   }
 
   private Inode.Ownership ownership(Caller caller, Inode inode) throws RejectedException {

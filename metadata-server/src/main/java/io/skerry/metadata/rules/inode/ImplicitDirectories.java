@@ -37,6 +37,7 @@ public record ImplicitDirectories(Overlay state, Caller caller, long nowNanos) {
     int restricted = mode(parent, 0777).effective() & ~directory.ownership().mode();
     return directory.object().equals(ObjectAttributes.NONE.withKind(DirectoryKind.IMPLICIT))
         && directory.extras().attributeBytes() == 0
+        && !directory.sharing().isPublished()
         && directory.extras().quota() == parent.extras().quota()
         && directory.extras().defaultAcl() == parent.extras().defaultAcl()
         && (parent.extras().defaultAcl() == 0

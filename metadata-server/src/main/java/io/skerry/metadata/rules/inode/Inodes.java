@@ -5,6 +5,7 @@ import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.DetachedInode;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -12,7 +13,9 @@ import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Overlay;
@@ -74,7 +77,8 @@ public final class Inodes {
             namespace,
             id,
             spec.type(),
-            ownership(caller, directory, spec, permissions.mode()),
+            ownership(caller, directory, spec, permissions.mode())
+                .withOrigin(origin(directory, spec)),
             Inode.Times.allAt(nowNanos),
             spec.linkTarget().getBytes(StandardCharsets.UTF_8).length,
             isDirectory ? 2 : 1,
@@ -84,6 +88,7 @@ public final class Inodes {
             spec.fileKey(),
             0,
             extras(directory, spec, permissions.entries()));
+    inode = new Offers(state, caller).offered(inode, directory.id());
     state.put(inode);
     state.add(Counter.Kind.INODES_LIVE, namespace, 1);
     new Dentries(state, nowNanos).add(directory, slot.name(), inode);
@@ -121,8 +126,14 @@ public final class Inodes {
     Acls acls = new Acls(state, directory.namespace());
     long acl = acls.acquire(permissions.entries());
     acls.release(file.extras().acl());
-    return file.withOwnership(ownership(caller, directory, spec, permissions.mode()))
+    return file.withOwnership(
+            ownership(caller, directory, spec, permissions.mode())
+                .withOrigin(origin(directory, spec)))
         .withExtras(file.extras().withAcl(acl));
+  }
+
+  private ModeOrigin origin(Inode directory, Spec spec) {
+    return Privacy.origin(state, spec.mode(), directory.extras().defaultAcl() == 0);
   }
 
   /// Decrements the link count and deletes the inode when it reaches zero.
@@ -205,7 +216,8 @@ public final class Inodes {
     }
     List<Acl.Entry> defaults =
         Acls.entries(state, directory.namespace(), directory.extras().defaultAcl());
-    return ShareCoverage.of(state, directory.namespace(), directory.id()).marks(defaults)
+    return (spec.mode().bits() & 077) != 0
+            && ShareCoverage.of(state, directory.namespace(), directory.id()).marks(defaults)
         ? AclRules.inheritedFromShare(defaults, spec.mode().unmasked())
         : AclRules.inherited(defaults, spec.mode().unmasked());
   }

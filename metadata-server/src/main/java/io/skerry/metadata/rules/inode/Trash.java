@@ -6,6 +6,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.share.BoundLinks;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Overlay;
 
@@ -34,7 +35,7 @@ public final class Trash {
       return 0;
     }
     new Dentries(state, nowNanos).remove(entry, child);
-    state.put(child.withLinks(0).withCtime(nowNanos));
+    state.put(BoundLinks.ended(child).withLinks(0).withCtime(nowNanos));
     long number = state.next(Counter.Kind.TRASH, child.namespace());
     state.put(
         new TrashedInode(

@@ -139,7 +139,13 @@ public final class TrashPermissions {
     return found.isPresent()
         && (row.uid() == caller.uid() || row.number() > found.get().watermark())
         && found.get().role().role().includes(NamespaceRole.WRITER)
-        && Permissions.isRemovable(state, caller, found.get().directory(), inode);
+        && Permissions.isRemovable(state, caller, found.get().directory(), inode)
+        && (row.uid() == caller.uid()
+            || found
+                .get()
+                .role()
+                .allows(
+                    state, caller, found.get().directory(), Permissions.WRITE, row.removedNanos()));
   }
 
   /// Returns whether the entry may be included in the caller's listings.

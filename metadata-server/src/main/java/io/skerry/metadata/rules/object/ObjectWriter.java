@@ -17,7 +17,9 @@ import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.BoundLinks;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Overlay;
@@ -64,8 +66,7 @@ public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
       new VersionRecorder(state, file.namespace(), nowNanos)
           .keepRemoved(file, VersionName.of(path.entry().orElseThrow()));
     }
-    return new ContentReplacement(state, nowNanos)
-        .replace(file, data)
+    return BoundLinks.ended(new ContentReplacement(state, nowNanos).replace(file, data))
         .withOwnership(Permissions.afterWrite(caller, file.ownership()));
   }
 
@@ -86,7 +87,7 @@ public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
                 data.withLinks(1).withExtras(data.extras().withQuota(directory.extras().quota())),
                 ImplicitDirectories.mode(directory, 0666));
     new Dentries(state, nowNanos).add(directory, path.name(), file);
-    return file;
+    return new Offers(state, caller).offered(file, directory.id());
   }
 
   /// Returns the directory of the key's last name.

@@ -120,12 +120,12 @@ public record FileTarget(
         Optional.of(limit));
   }
 
-  /// Returns a copy whose path starts at another directory.
-  FileTarget from(InodeId directory) {
+  /// Returns a copy with another path.
+  FileTarget from(InodeId directory, List<Name> path) {
     return new FileTarget(
         namespace,
         directory,
-        names,
+        path,
         follow,
         openProof,
         expected,

@@ -46,6 +46,9 @@ public final class PathWalk {
   /// The path that is being resolved, for error messages.
   private List<Name> requested = List.of();
 
+  /// The names that follow the one that is being looked up.
+  private List<Name> ahead = List.of();
+
   public PathWalk(StateReader state, Caller caller) {
     this.state = HistoryView.of(state);
     this.caller = caller;
@@ -93,10 +96,11 @@ public final class PathWalk {
     if (caller.link().isEmpty()) {
       return find(target, needed);
     }
-    Inode found = find(ShareLinkPaths.confine(caller, target), needed.max(NamespaceRole.READER));
+    Inode found =
+        find(ShareLinkPaths.confine(state, caller, target), needed.max(NamespaceRole.READER));
     // The link's directory may have been moved into another user's home directory.
-    InodeId root = new InodeId(caller.scope().directory());
-    if (ShareLinkPaths.hides(caller, found)
+    InodeId root = new InodeId(caller.grants().scope());
+    if (ShareLinkPaths.hides(state, caller, found)
         || TreeOwnership.isGuest(state, caller, found.namespace(), root)) {
       throw new RejectedException(ErrorCode.NOT_FOUND);
     }
@@ -119,8 +123,9 @@ public final class PathWalk {
               : inode(result.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
       if (!found.isDirectory()) {
         // A file version has no directory; its permissions include its former and present paths.
-        if (found.id().view() != InodeId.FILE_VERSION_VIEW) {
-          requireRole(result.directory(), needed);
+        if (found.id().view() != InodeId.FILE_VERSION_VIEW
+            && !hasRole(result.directory(), found, needed)) {
+          throw denial(result.directory(), needed);
         }
         return found;
       }
@@ -138,6 +143,11 @@ public final class PathWalk {
 
   public boolean hasRole(Inode directory, NamespaceRole needed) throws RejectedException {
     return shared == null || shared.roleAt(directory).includes(needed);
+  }
+
+  private boolean hasRole(Inode directory, Inode file, NamespaceRole needed)
+      throws RejectedException {
+    return shared == null || shared.roleAt(directory, file).includes(needed);
   }
 
   /// Fails unless the caller has the role where a file that was addressed by ID is now.
@@ -190,12 +200,12 @@ public final class PathWalk {
         && !(shared.roleInside(directory) != NamespaceRole.NONE
             && isAllowed(directory, Permissions.READ))
         && (shared.roleAt(directory) == NamespaceRole.NONE
-            || !shared.visibleEntries(directory).isEmpty());
+            || (isOnRoute(directory) && !shared.visibleEntries(directory).isEmpty()));
   }
 
   /// Returns whether a directory is one of the caller's shares or its scope, or leads to one.
   public boolean isOnRoute(Inode directory) {
-    return shared != null && shared.isOnRoute(directory.namespace(), directory.id());
+    return shared != null && shared.isOnRoute(directory.namespace(), directory.id(), List.of());
   }
 
   /// Returns the entries of a directory for which [#isRouteOnly] holds, in name order.
@@ -246,7 +256,7 @@ public final class PathWalk {
     try {
       Inode nearest = parent(file.withParent(new InodeId(directory)));
       if (shared != null) {
-        return shared.roleInside(nearest) != NamespaceRole.NONE;
+        return shared.roleAt(nearest, file) != NamespaceRole.NONE;
       }
       requireSearch(nearest);
       requireReachable(nearest);
@@ -268,7 +278,19 @@ public final class PathWalk {
   ///
   /// @param emptyPathError the error to report if the target has no last component
   public Slot resolveSlot(FileTarget target, ErrorCode emptyPathError) throws RejectedException {
-    return resolveSlot(target, emptyPathError, /* followLast= */ false);
+    return writable(
+        findSlot(target, emptyPathError, /* followLast= */ false),
+        emptyPathError == ErrorCode.ALREADY_EXISTS);
+  }
+
+  /// Like `resolveSlot`, for writing a file. A share of that file alone suffices.
+  public Slot resolveSlotToWrite(FileTarget target) throws RejectedException {
+    Slot slot = findSlot(target, ErrorCode.IS_A_DIRECTORY, /* followLast= */ false);
+    Optional<Dentry> file = slot.entry().filter(it -> it.type() == FileType.REGULAR);
+    if (file.isEmpty() || !hasRole(slot.directory(), inode(file.get()), NamespaceRole.WRITER)) {
+      requireRole(slot.directory(), NamespaceRole.WRITER);
+    }
+    return slot;
   }
 
   /// Looks up a name in an already resolved directory.
@@ -282,16 +304,12 @@ public final class PathWalk {
   /// files.
   public Slot resolveSlotForCreate(FileTarget target, ErrorCode emptyPathError)
       throws RejectedException {
-    return resolveSlot(target, emptyPathError, target.follow());
+    return writable(findSlot(target, emptyPathError, target.follow()), /* creating= */ true);
   }
 
-  private Slot resolveSlot(FileTarget target, ErrorCode emptyPathError, boolean followLast)
-      throws RejectedException {
-    Slot slot = findSlot(target, emptyPathError, followLast);
+  private Slot writable(Slot slot, boolean creating) throws RejectedException {
     // As in POSIX, creating an existing name fails for that reason, even without write access.
-    if (emptyPathError == ErrorCode.ALREADY_EXISTS
-        && slot.entry().isPresent()
-        && !hasRole(slot.directory(), NamespaceRole.WRITER)) {
+    if (creating && slot.entry().isPresent() && !hasRole(slot.directory(), NamespaceRole.WRITER)) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
     requireRole(slot.directory(), NamespaceRole.WRITER);
@@ -353,6 +371,7 @@ public final class PathWalk {
   private WalkResult walkComponents(FileTarget target, boolean followLast)
       throws RejectedException {
     List<Name> names = target.names();
+    ahead = names;
     Optional<FileTarget.Boundary> boundary = target.boundary();
     Inode current =
         boundary.isPresent()
@@ -361,6 +380,7 @@ public final class PathWalk {
     boolean followsLinks = boundary.isEmpty() && caller.link().isEmpty();
     for (int i = boundary.isPresent() ? boundary.get().depth() : 0; i < names.size(); i++) {
       Name name = names.get(i);
+      ahead = names.subList(i + 1, names.size());
       Optional<Dentry> entry = entry(current, name);
       boolean last = i == names.size() - 1;
       if (isLink(entry) && followsLinks && (followLast || !last)) {
@@ -373,6 +393,9 @@ public final class PathWalk {
       }
       current =
           inodeForTraversal(entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+      if (ShareLinkPaths.hides(state, caller, current)) {
+        throw new RejectedException(ErrorCode.NOT_FOUND);
+      }
     }
     return new WalkResult(current, Optional.empty(), Optional.empty());
   }
@@ -473,8 +496,7 @@ public final class PathWalk {
 
   private boolean leadsToShare(SharedPaths paths, Dentry entry) {
     return entry.child().view() == InodeId.FILE_VERSION_VIEW
-        || (entry.type() == FileType.DIRECTORY
-            && paths.isOnRoute(entry.namespace(), entry.child()));
+        || paths.isOnRoute(entry.namespace(), entry.child(), ahead);
   }
 
   private void require(Inode inode, int bits) throws RejectedException {
@@ -531,7 +553,7 @@ public final class PathWalk {
     }
     if (shared != null) {
       if (!hasRole(start, NamespaceRole.READER)
-          && !shared.isOnRoute(start.namespace(), start.id())) {
+          && !shared.isOnRoute(start.namespace(), start.id(), ahead)) {
         throw denial(start, NamespaceRole.READER);
       }
       return;

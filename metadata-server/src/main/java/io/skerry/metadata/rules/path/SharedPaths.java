@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.path;
 
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PathRole;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -13,17 +13,22 @@ import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tells a [PathWalk] where a caller with shares (ADR 0047) or a directory scope may go. In a
 /// directory that the caller cannot otherwise search, only the entries that lead to a share or to
 /// the scope are visible.
+///
+/// A path into a share is resolved without looking at any other share. Only a request that ends
+/// above the caller's shares reads their index, and no further than its answer needs.
 ///
 /// Caches its results, and serves one request in one namespace. Not thread-safe.
 final class SharedPaths {
@@ -31,14 +36,14 @@ final class SharedPaths {
   private final Caller caller;
   private final PathWalk walk;
 
-  /// The shared directories and the scope's directory.
-  private final Set<InodeId> destinations = new TreeSet<>();
-
   /// The role on the entries of a directory.
   private final Map<InodeId, PathRole> inside = new TreeMap<>();
 
-  /// The destinations and their ancestors, by ID, for each view that was needed.
-  private final Map<Integer, Set<InodeId>> routes = new TreeMap<>();
+  /// The destinations found so far, and their ancestors.
+  private final Set<InodeId> routes = new TreeSet<>();
+
+  /// The destinations that have not been examined yet, for each view that was needed.
+  private final Map<Integer, Iterator<InodeId>> destinations = new TreeMap<>();
 
   private @Nullable Boolean scopeExists;
 
@@ -46,29 +51,35 @@ final class SharedPaths {
     this.state = state;
     this.caller = caller;
     this.walk = walk;
-    caller.grants().shares().forEach(it -> destinations.add(it.directory()));
-    if (caller.grants().scope() != 0) {
-      destinations.add(new InodeId(caller.grants().scope()));
-    }
   }
 
-  /// Returns the role on a directory itself.
-  NamespaceRole roleAt(Inode directory) throws RejectedException {
-    return above(directory).at(caller, directory.id()).role();
+  /// Returns the role on a directory itself, or on a file through its primary link.
+  NamespaceRole roleAt(Inode entry) throws RejectedException {
+    return above(entry).at(state, caller, entry).role();
+  }
+
+  /// Returns the role on a file that was found in a directory.
+  NamespaceRole roleAt(Inode directory, Inode file) throws RejectedException {
+    return inside(directory).at(state, caller, file).role();
   }
 
   /// Returns the role on the entries of a directory; NONE if the caller may not search it.
   NamespaceRole roleInside(Inode directory) throws RejectedException {
-    return descend(above(directory), directory).role();
+    return inside(directory).role();
   }
 
-  private PathRole above(Inode directory) throws RejectedException {
+  private PathRole inside(Inode directory) throws RejectedException {
+    PathRole known = inside.get(directory.id());
+    return known != null ? known : descend(above(directory), directory);
+  }
+
+  private PathRole above(Inode entry) throws RejectedException {
     List<Inode> ancestors = new ArrayList<>();
     PathRole role = PathRole.start(caller);
-    if (!directory.id().isLive() && !scopeExists(directory.namespace())) {
+    if (!entry.id().isLive() && !scopeExists(entry.namespace())) {
       return role.deleted(); // snapshots still contain the directory
     }
-    for (Inode current = directory; !current.id().equals(InodeId.ROOT); ) {
+    for (Inode current = entry; !current.id().equals(InodeId.ROOT); ) {
       if (ancestors.size() == PathWalk.MAX_DEPTH) {
         throw RejectedException.invalid("Directories are nested too deeply");
       }
@@ -111,14 +122,22 @@ final class SharedPaths {
     return scopeExists;
   }
 
-  /// Returns whether a directory is a destination that the caller can reach, or leads to one.
-  boolean isOnRoute(int namespace, InodeId directory) {
-    if (destinations.contains(directory) && isReachable(namespace, directory)) {
-      return true; // the common case needs no other share
+  /// Returns whether an entry is a destination that the caller can reach, or leads to one.
+  ///
+  /// @param ahead the names that the request continues with
+  boolean isOnRoute(int namespace, InodeId entry, List<Name> ahead) {
+    Optional<Inode> next = routes.contains(entry) ? Optional.empty() : linked(namespace, entry);
+    for (int i = 0; next.isPresent() && !addRoute(next.get()) && i < ahead.size(); i++) {
+      next =
+          state
+              .get(Dentry.key(namespace, next.get().id(), ahead.get(i)))
+              .flatMap(it -> linked(namespace, it.child()));
     }
-    return directory.view() == InodeId.SNAPSHOT_DIRECTORY_VIEW
-        ? isOnRoute(namespace, InodeId.ROOT)
-        : routes(namespace, directory.view()).contains(directory);
+    if (entry.view() == InodeId.SNAPSHOT_DIRECTORY_VIEW) {
+      return routes.contains(entry) || isOnRoute(namespace, InodeId.ROOT, List.of());
+    }
+    search(namespace, entry.view(), () -> routes.contains(entry));
+    return routes.contains(entry);
   }
 
   /// Returns the entries of a directory that lead to a destination.
@@ -127,11 +146,12 @@ final class SharedPaths {
     InodeId id = directory.id();
     if (id.view() == InodeId.SNAPSHOT_DIRECTORY_VIEW) {
       return state.scanAll(Dentry.of(namespace, id)).stream()
-          .filter(it -> isOnRoute(namespace, it.child()))
+          .filter(it -> isOnRoute(namespace, it.child(), List.of()))
           .toList();
     }
-    return routes(namespace, id.view()).stream()
-        .filter(it -> !it.equals(id))
+    search(namespace, id.view(), () -> false);
+    return routes.stream()
+        .filter(it -> !it.equals(id) && it.view() == id.view())
         .flatMap(it -> state.get(Inode.key(namespace, it)).stream())
         .filter(it -> it.parent() == id.value())
         .map(it -> new Dentry(namespace, id, new Name(it.extras().name()), it.id(), it.type()))
@@ -139,45 +159,43 @@ final class SharedPaths {
         .toList();
   }
 
-  private Set<InodeId> routes(int namespace, int view) {
-    return routes.computeIfAbsent(view, _ -> findRoutes(namespace, view));
-  }
-
-  private Set<InodeId> findRoutes(int namespace, int view) {
-    Set<InodeId> found = new TreeSet<>();
-    for (InodeId destination : destinations) {
-      InodeId id = view == 0 ? destination : destination.inView(view);
-      int maxDepth =
-          destination.value() == caller.grants().scope() ? PathWalk.MAX_DEPTH : Share.MAX_DEPTH;
-      List<InodeId> route = new ArrayList<>();
-      Optional<Inode> next = linked(namespace, id);
-      while (next.isPresent() && route.size() <= maxDepth) {
-        route.add(next.get().id());
-        if (next.get().id().number() == InodeId.ROOT.number()) {
-          found.addAll(isReachable(namespace, id) ? route : List.of());
-          break;
-        }
-        next =
-            next.get().parent() == 0
-                ? Optional.empty()
-                : linked(namespace, new InodeId(next.get().parent()));
-      }
+  private void search(int namespace, int view, BooleanSupplier done) {
+    if (done.getAsBoolean()) {
+      return;
     }
-    return found;
+    Iterator<InodeId> remaining =
+        destinations.computeIfAbsent(view, _ -> new Destinations(state, caller, namespace));
+    while (!done.getAsBoolean() && remaining.hasNext()) {
+      InodeId next = remaining.next();
+      linked(namespace, view == 0 ? next : next.inView(view)).ifPresent(this::addRoute);
+    }
   }
 
-  private Optional<Inode> linked(int namespace, InodeId id) {
-    return state
-        .getForTraversal(Inode.key(namespace, id))
-        .filter(it -> it.links() > 0 && it.isDirectory());
-  }
-
-  private boolean isReachable(int namespace, InodeId id) {
+  /// Records the way to an inode, and returns true, if it is a destination that the caller reaches.
+  private boolean addRoute(Inode inode) {
+    if (inode.id().number() != caller.grants().scope()
+        && PathRole.shares(state, caller, inode).isEmpty()) {
+      return false;
+    }
     try {
-      Optional<Inode> directory = linked(namespace, id);
-      return directory.isPresent() && roleAt(directory.get()) != NamespaceRole.NONE;
+      if (roleAt(inode) == NamespaceRole.NONE) {
+        return false;
+      }
+      Inode current = inode;
+      while (routes.add(current.id()) && !current.id().equals(InodeId.ROOT)) {
+        current = walk.parent(current);
+      }
+      return true;
     } catch (RejectedException e) {
       return false; // an ancestor has been deleted
     }
+  }
+
+  private Optional<Inode> linked(int namespace, InodeId id) {
+    RowKey<Inode> key = Inode.key(namespace, id);
+    return state
+        .getForTraversal(key)
+        .flatMap(it -> it.isDirectory() ? Optional.of(it) : state.get(key))
+        .filter(it -> it.links() > 0 && it.parent() != 0);
   }
 }

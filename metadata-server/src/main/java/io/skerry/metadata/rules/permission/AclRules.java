@@ -103,8 +103,8 @@ public final class AclRules {
     return List.copyOf(acl);
   }
 
-  /// Like [#inherited], in a shared directory: named entries get what the mode requests for the
-  /// owner, so that members can use files that a program creates with mode 0644 or 0600.
+  /// Like [#inherited], in a share of format level 1: named entries get what the mode requests for
+  /// the owner, so that members can edit files that a program creates with mode 0644.
   public static Inherited inheritedFromShare(List<Entry> defaults, int bits) {
     int gained = bits >> 6 & ~(bits >> 3) & 7;
     List<Entry> limited =

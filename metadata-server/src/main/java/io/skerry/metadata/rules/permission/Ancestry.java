@@ -36,6 +36,11 @@ public record Ancestry(List<Inode> chain) {
     return chain.getLast();
   }
 
+  /// Returns whether an inode is this one or one of its ancestors.
+  public boolean contains(InodeId id) {
+    return chain.stream().anyMatch(it -> it.id().equals(id));
+  }
+
   /// Returns the absolute path, such as `/team/plans`.
   public String path(Namespace namespace) {
     StringBuilder path = new StringBuilder("/").append(namespace.name());
@@ -49,7 +54,7 @@ public record Ancestry(List<Inode> chain) {
     for (Inode directory : chain.subList(0, chain.size() - 1)) {
       role = role.through(state, caller, directory);
     }
-    return role.at(caller, inode().id());
+    return role.at(state, caller, inode());
   }
 
   /// Returns the ancestry of the lowest inode of the chain that the caller can reach.
@@ -57,7 +62,7 @@ public record Ancestry(List<Inode> chain) {
     PathRole role = PathRole.start(caller);
     int length = 0;
     for (int i = 0; i < chain.size(); i++) {
-      length = role.at(caller, chain.get(i).id()).isReachable() ? i + 1 : length;
+      length = role.at(state, caller, chain.get(i)).isReachable() ? i + 1 : length;
       role = role.through(state, caller, chain.get(i));
     }
     return length == 0 ? Optional.empty() : Optional.of(new Ancestry(chain.subList(0, length)));

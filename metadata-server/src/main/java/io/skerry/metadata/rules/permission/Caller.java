@@ -3,6 +3,7 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
@@ -11,10 +12,12 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
@@ -27,6 +30,7 @@ import java.util.stream.Collectors;
 /// @param scope the restrictions of the caller's credential
 /// @param grants the caller's grants in the namespace of the request
 /// @param names used only for error messages
+/// @param withdrawn tells the IDs of the shares that have been removed, wherever an inode has them
 /// @param link present if the caller is the visitor of a share link that the user created
 /// @param homes the clusters at which the user is at home; see [Roles#audience]
 public record Caller(
@@ -38,8 +42,10 @@ public record Caller(
     TokenScope scope,
     CallerGrants grants,
     AccountNames names,
+    LongPredicate withdrawn,
     Optional<LinkScope> link,
     Set<String> homes) {
+
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
@@ -68,6 +74,7 @@ public record Caller(
         scope,
         scope.directory() == 0 ? CallerGrants.CHECKED : CallerGrants.NONE,
         AccountNames.NUMERIC,
+        _ -> false,
         Optional.empty(),
         Collections.singleton(Roles.LOCAL));
   }
@@ -161,8 +168,28 @@ public record Caller(
     return grantee.tag() == Acl.Tag.USER ? uid == grantee.id() : isInGroup(grantee.id());
   }
 
+  /// Returns the user and the user groups that a share can name to admit the caller.
+  public List<Share.Grantee> grantees() {
+    List<Share.Grantee> all =
+        new ArrayList<>(List.of(Share.Grantee.user(uid), Share.Grantee.group(gid)));
+    groups.stream().filter(it -> it != gid).forEach(it -> all.add(Share.Grantee.group(it)));
+    return all;
+  }
+
+  /// Returns what remains of an inode's shares after the recorded withdrawals.
+  public List<Grant> active(List<Grant> stored) {
+    if (stored.isEmpty()) {
+      return stored;
+    }
+    List<Grant> remaining = new ArrayList<>(stored.size());
+    stored.forEach(it -> it.without(withdrawn).ifPresent(remaining::add));
+    return remaining;
+  }
+
   /// Returns this caller with the grants that it has in a namespace.
-  public Caller in(Namespace namespace) {
+  ///
+  /// @param state the namespace's metadata group
+  public Caller in(StateReader state, Namespace namespace) {
     return new Caller(
         principal,
         uid,
@@ -170,15 +197,16 @@ public record Caller(
         groups,
         superuser,
         scope,
-        CallerGrants.of(this, namespace),
+        CallerGrants.of(state, this, namespace),
         names,
+        withdrawn,
         link,
         homes);
   }
 
   /// Returns this caller's user with the same roles and shares, but outside the directory too.
   public Caller unconfined() {
-    var everywhere = new CallerGrants(grants.userRole(), grants.shares(), 0);
+
     return new Caller(
         principal,
         uid,
@@ -186,14 +214,21 @@ public record Caller(
         groups,
         superuser,
         TokenScope.FULL,
-        everywhere,
+        grants.unconfined(),
         names,
+        withdrawn,
         Optional.empty(),
         homes);
   }
 
   public Caller withNames(AccountNames changed) {
-    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed, link, homes);
+    return new Caller(
+        principal, uid, gid, groups, superuser, scope, grants, changed, withdrawn, link, homes);
+  }
+
+  public Caller withWithdrawals(LongPredicate changed) {
+    return new Caller(
+        principal, uid, gid, groups, superuser, scope, grants, names, changed, link, homes);
   }
 
   /// @param keys the identities of the caller's account
@@ -203,7 +238,24 @@ public record Caller(
         keys.stream()
             .map(it -> it.home().equals(cluster) ? Roles.LOCAL : it.home())
             .collect(Collectors.toUnmodifiableSet());
-    return new Caller(principal, uid, gid, groups, superuser, scope, grants, names, link, changed);
+    return new Caller(
+        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, changed);
+  }
+
+  /// Returns the caller's user with a restricted credential, which is never a superuser.
+  public Caller withoutPrivileges(TokenScope limits) {
+    return new Caller(
+        principal,
+        uid,
+        gid,
+        groups,
+        false,
+        limits,
+        CallerGrants.NONE,
+        names,
+        withdrawn,
+        Optional.empty(),
+        homes);
   }
 
   /// Returns the visitor of a link that this caller's user created.
@@ -219,6 +271,7 @@ public record Caller(
         limits,
         CallerGrants.NONE,
         names,
+        withdrawn,
         Optional.of(through),
         homes);
   }

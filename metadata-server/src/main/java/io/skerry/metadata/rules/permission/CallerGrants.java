@@ -1,44 +1,87 @@
 package io.skerry.metadata.rules.permission;
 
+import io.skerry.metadata.model.chunk.ShareIndex;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The grants of a caller whose role differs between the directories of a namespace. Shares add to
 /// the user's role (ADR 0047), and the scope of a credential confines both to one tree.
 ///
 /// @param userRole the role that the user has throughout the namespace
-/// @param shares the active shares that name the caller
+/// @param sharedRole the highest role among the shares that name the caller. Path resolution finds
+///   out where they apply
+/// @param legacy the caller's shares of format level 1, until they are converted
 /// @param scope inode ID of the directory to which the credential is limited; 0 for none
-public record CallerGrants(NamespaceRole userRole, List<Share> shares, long scope) {
+public record CallerGrants(
+    NamespaceRole userRole, NamespaceRole sharedRole, List<Share> legacy, long scope) {
   /// For a caller without shares, whose role the RPC layer checks for the whole request.
-  public static final CallerGrants CHECKED = new CallerGrants(NamespaceRole.OWNER, List.of(), 0);
+  public static final CallerGrants CHECKED =
+      new CallerGrants(NamespaceRole.OWNER, NamespaceRole.NONE, List.of(), 0);
 
   /// For a confined caller outside its namespace.
-  static final CallerGrants NONE = new CallerGrants(NamespaceRole.NONE, List.of(), 0);
+  static final CallerGrants NONE =
+      new CallerGrants(NamespaceRole.NONE, NamespaceRole.NONE, List.of(), 0);
 
   public CallerGrants {
-    shares = List.copyOf(shares);
+    legacy = List.copyOf(legacy);
   }
 
-  public static CallerGrants of(Caller caller, Namespace namespace) {
+  /// @param state the namespace's metadata group
+  static CallerGrants of(StateReader state, Caller caller, Namespace namespace) {
     if (caller.isConfined() && !caller.scope().covers(namespace.name())) {
       return NONE;
     }
-    if (caller.superuser() || (namespace.roles().shares().isEmpty() && !caller.isConfined())) {
+    if (caller.superuser()) {
       return CHECKED;
     }
-    List<Share> shares =
-        namespace.roles().shares().stream()
-            .filter(
-                it -> it.isActive() && caller.is(it.grantee()) && !caller.scope().isPrivileged())
-            .toList();
-    return shares.isEmpty() && !caller.isConfined()
+    NamespaceRole shared = NamespaceRole.NONE;
+    List<Share> legacy = new ArrayList<>();
+    if (!caller.scope().isPrivileged()) {
+      shared = sharedRole(state, caller, namespace.id());
+      for (Share share : namespace.roles().shares()) {
+        if (share.isActive() && caller.is(share.grantee())) {
+          legacy.add(share);
+          shared = shared.max(share.role());
+        }
+      }
+    }
+    return shared == NamespaceRole.NONE && !caller.isConfined()
         ? CHECKED
         : new CallerGrants(
-            Permissions.userRole(caller, namespace), shares, caller.scope().directory());
+            Permissions.userRole(caller, namespace),
+            shared,
+            legacy,
+            scope(state, caller, namespace));
+  }
+
+  private static NamespaceRole sharedRole(StateReader state, Caller caller, int namespace) {
+    NamespaceRole role = NamespaceRole.NONE;
+    if (state.get(ShareIndex.total(namespace)).isPresent()) {
+      for (Share.Grantee grantee : caller.grantees()) {
+        Optional<ShareIndex> total = state.get(ShareIndex.total(namespace, grantee));
+        if (total.isPresent()) {
+          role = role.max(total.get().writable() > 0 ? NamespaceRole.WRITER : NamespaceRole.READER);
+        }
+      }
+    }
+    return role;
+  }
+
+  /// The link of a file follows it into other directories.
+  private static long scope(StateReader state, Caller caller, Namespace namespace) {
+    return caller
+        .link()
+        .filter(it -> it.file().isPresent())
+        .flatMap(it -> it.target(state, namespace.id(), caller.scope()))
+        .map(Inode::parent)
+        .orElse(caller.scope().directory());
   }
 
   /// Returns the role that applies throughout the namespace.
@@ -47,7 +90,7 @@ public record CallerGrants(NamespaceRole userRole, List<Share> shares, long scop
   }
 
   public boolean hasShares() {
-    return !shares.isEmpty();
+    return sharedRole != NamespaceRole.NONE;
   }
 
   /// Returns whether path resolution must compute the role for each directory.
@@ -55,14 +98,18 @@ public record CallerGrants(NamespaceRole userRole, List<Share> shares, long scop
     return hasShares() || role() == NamespaceRole.NONE;
   }
 
-  /// Returns whether the role applies in some tree, through a share or inside the scope.
+  /// Returns whether the role may apply in some tree, through a share or inside the scope.
   public boolean confers(NamespaceRole needed) {
     return (scope != 0 && userRole.includes(needed))
-        || shares.stream().anyMatch(it -> it.conferredRole().includes(needed));
+        || (hasShares() && sharedRole.includes(needed));
   }
 
   /// Returns whether this is the scope's directory, which may be its copy in a snapshot.
   boolean isScope(InodeId id) {
     return id.number() == scope;
+  }
+
+  CallerGrants unconfined() {
+    return new CallerGrants(userRole, sharedRole, legacy, 0);
   }
 }

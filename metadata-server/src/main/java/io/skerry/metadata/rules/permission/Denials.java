@@ -73,6 +73,15 @@ public final class Denials {
     Optional<String> shown = path.filter(it -> it.length() <= MAX_PATH_LENGTH);
     Cause cause =
         cause(caller, inode, Acls.entries(state, inode.namespace(), inode.extras().acl()), bits);
+    if (inode.ownership().uid() != caller.uid()
+        && Privacy.isPrivate(state, inode)
+        && ShareCoverage.of(state, inode).grantees().stream().anyMatch(caller::is)) {
+      String letters = inode.isDirectory() ? "rx" : "r";
+      cause =
+          new Cause(
+              "it is private (mode %04o)".formatted(inode.ownership().mode()),
+              it -> ShellCommand.of("skerry chmod g+%s %s", letters, it));
+    }
     return denied(
         "%s needs %s on %s, but %s; its owner, %s, can run: %s"
             .formatted(

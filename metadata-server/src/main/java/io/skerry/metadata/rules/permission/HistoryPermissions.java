@@ -78,7 +78,8 @@ public final class HistoryPermissions {
     if (id.isLive()) {
       return Permissions.grants(state, caller, inode, bits);
     }
-    if ((bits & Permissions.WRITE) != 0 || !grants(inode, bits)) {
+    if ((bits & Permissions.WRITE) != 0
+        || (id.view() != InodeId.FILE_VERSION_VIEW && !grantedThen(inode, bits))) {
       return false;
     }
     return switch (id.view()) {
@@ -102,13 +103,22 @@ public final class HistoryPermissions {
     };
   }
 
+  /// The directory of snapshots has the permissions of the root.
+  private boolean grantedThen(Inode inode, int bits) {
+    return grants(
+        inode.id().view() == InodeId.SNAPSHOT_DIRECTORY_VIEW
+            ? present(inode.namespace(), InodeId.ROOT).orElseThrow()
+            : inode,
+        bits);
+  }
+
   /// Returns whether the caller could reach the file with these permissions when the version was
   /// created, and still can.
   ///
   /// @param then the inode at the version's generation
   /// @param bits 0 checks only the paths
   public boolean isAllowed(FileVersion version, Inode then, int bits) {
-    return grants(then, bits)
+    return grantedThen(version, then, bits)
         && couldReach(version, then)
         && isAllowedNow(version.namespace(), version.inode(), bits)
         && (caller.superuser()
@@ -116,27 +126,60 @@ public final class HistoryPermissions {
                 version.namespace(), version.generation(), version.inode(), version.names(), bits));
   }
 
+  /// The shares count that existed at the time, at the place where the version is listed.
+  private boolean grantedThen(FileVersion version, Inode then, int bits) {
+    StateReader live = state.forHistory();
+    return Permissions.grantsInPlace(live, caller, then, bits)
+        || version.names().stream()
+            .anyMatch(name ->
+                roleIn(version.namespace(), name.directory())
+                    .at(live, caller, then.withId(version.inode()))
+                    .allows(live, caller, then, bits, version.createdNanos()));
+  }
+
+  private PathRole roleIn(int namespace, InodeId directory) {
+    steps = 0;
+    return path(namespace, directory.value()).role();
+  }
+
   /// A version records no IDs of its ancestors. A caller with shares or a scope therefore needs a
-  /// role where the version is listed. A share leads through a private ancestor only if one like it
-  /// still leads there.
+  /// role where the version is listed. An ancestor that refused the caller is passed only if the
+  /// file was shared at the time, and one like it still leads there.
   private boolean couldReach(FileVersion version, Inode then) {
     List<AccessControl> refusing =
         version.ancestors().stream()
             .filter(
                 it -> !Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
             .toList();
-    if (refusing.isEmpty()
-        ? caller.grants().role() != NamespaceRole.NONE
-        : !caller.grants().hasShares()) {
-      return refusing.isEmpty();
+    if (refusing.isEmpty() && caller.grants().role() != NamespaceRole.NONE) {
+      return true;
     }
     return version.names().stream()
         .map(VersionName::directory)
         .allMatch(directory ->
-            canSearch(version.namespace(), directory)
+            (canSearch(version.namespace(), directory) || isShared(version))
                 && (refusing.isEmpty()
-                    || (then.extras().acl() != 0
+                    || (wasShared(version, then, directory)
                         && ancestors(state.forHistory(), then, directory).containsAll(refusing))));
+  }
+
+  /// Returns whether the version's file itself is shared with the caller.
+  private boolean isShared(FileVersion version) {
+    return present(version.namespace(), version.inode())
+        .filter(it -> !PathRole.shares(state, caller, it).isEmpty())
+        .isPresent();
+  }
+
+  /// A share of format level 1 left entries in the file's ACL.
+  private boolean wasShared(FileVersion version, Inode then, InodeId directory) {
+    return (then.extras().acl() != 0 && caller.grants().hasShares())
+        || roleIn(version.namespace(), directory)
+            .at(state.forHistory(), caller, then.withId(version.inode()))
+            .isReachedBy(
+                caller,
+                Permissions.access(state.forHistory(), then),
+                Permissions.READ,
+                version.createdNanos());
   }
 
   /// Checks the present permissions of an inode in a snapshot and those of its successors.
@@ -218,7 +261,10 @@ public final class HistoryPermissions {
     steps = 0;
     PathAccess path = path(row.namespace(), row.location().directory().value());
     AccessControl last = row.holder().access();
-    return Permissions.grants(caller, last.ownership(), last.acl(), bits)
+    boolean shared =
+        !Privacy.isPrivate(last.ownership(), last.acl())
+            && path.role().isReachedBy(caller, last, bits, Long.MAX_VALUE);
+    return (shared || Permissions.grants(caller, last.ownership(), last.acl(), bits))
         && path.searchable()
         && (path.complete() || row.holder().uid() == caller.uid());
   }
@@ -245,8 +291,10 @@ public final class HistoryPermissions {
     if (!file.id().isLive()) {
       return needed == NamespaceRole.READER && isAllowed(file, Permissions.READ);
     }
-    List<PathAccess> links = links(present(file.namespace(), file.id()).orElse(file));
-    return links.stream().anyMatch(path -> path.role().granted().includes(needed))
+    Inode latest = present(file.namespace(), file.id()).orElse(file);
+    List<PathAccess> links = links(latest);
+    return links.stream()
+            .anyMatch(path -> path.role().at(state, caller, latest).granted().includes(needed))
         || (ifUnknown
             && !links.stream().allMatch(PathAccess::complete)
             && Permissions.scopeExists(state, caller, file.namespace()));
@@ -288,7 +336,7 @@ public final class HistoryPermissions {
 
   private boolean canReach(Inode inode) {
     if (inode.id().equals(InodeId.ROOT)) {
-      return PathRole.start(caller).at(caller, inode.id()).isReachable();
+      return PathRole.start(caller).at(state, caller, inode).isReachable();
     }
     List<PathAccess> links = links(inode);
     // A link in a deleted tree counts only if the file has no other.
@@ -296,7 +344,7 @@ public final class HistoryPermissions {
     boolean owner = Permissions.isOwnerOrSuperuser(caller, inode);
     return links.stream()
         .anyMatch(path ->
-            path.role().at(caller, inode).isReachable()
+            path.role().at(state, caller, inode).isReachable()
                 && (path.complete() || owner)
                 && (path.linked() || !linked));
   }

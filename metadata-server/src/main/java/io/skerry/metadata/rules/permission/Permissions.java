@@ -2,8 +2,10 @@ package io.skerry.metadata.rules.permission;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
+import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.state.RejectedException;
@@ -15,7 +17,7 @@ import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Map;
 
-/// POSIX permission checks on modes and ACLs, and namespace role checks. Without an ACL, only the
+/// Permission checks on modes, ACLs and shares, and namespace role checks. Without an ACL, only the
 /// first matching class (owner, group, other) applies. Superusers bypass the checks.
 public final class Permissions {
   public static final int READ = 4;
@@ -42,11 +44,35 @@ public final class Permissions {
         : new HistoryPermissions(state, caller).isAllowed(inode, bits);
   }
 
-  /// Checks the inode's own mode and ACL, and the one exception in [TreeOwnership#isHostOf].
+  /// Checks the inode's own mode and ACL, and the shares that reach it.
   public static boolean grants(StateReader state, Caller caller, Inode inode, int bits) {
+    return grantsInPlace(state, caller, inode, bits) || sharesGrant(state, caller, inode, bits);
+  }
+
+  private static boolean sharesGrant(StateReader state, Caller caller, Inode inode, int bits) {
+    return inode.ownership().uid() != caller.uid()
+        && ShareReach.of(state, caller, inode)
+            .allows(caller, access(state, inode), bits, Long.MAX_VALUE);
+  }
+
+  /// Like [#grants], without shares. The exceptions to POSIX are [TreeOwnership#isHostOf] and
+  /// [#isOpenRoot].
+  static boolean grantsInPlace(StateReader state, Caller caller, Inode inode, int bits) {
     long acl = isOwnerOrSuperuser(caller, inode) ? 0 : inode.extras().acl();
     return grants(caller, inode.ownership(), Acls.entries(state, inode.namespace(), acl), bits)
+        || isOpenRoot(inode)
         || TreeOwnership.isHostOf(state, caller, inode);
+  }
+
+  /// Returns whether this is a namespace's root whose mode nobody has set. Every writer can add
+  /// entries to it, as to a sticky directory.
+  private static boolean isOpenRoot(Inode inode) {
+    return inode.ownership().origin() == ModeOrigin.DEFAULT && inode.id().equals(InodeId.ROOT);
+  }
+
+  static AccessControl access(StateReader state, Inode inode) {
+    return new AccessControl(
+        inode.ownership(), Acls.entries(state, inode.namespace(), inode.extras().acl()));
   }
 
   static boolean grants(Caller caller, Inode.Ownership ownership, List<Acl.Entry> acl, int bits) {
@@ -195,8 +221,10 @@ public final class Permissions {
   public static void requireRemovable(
       StateReader state, Caller caller, Inode directory, Inode child) throws RejectedException {
     require(state, caller, directory, WRITE | EXECUTE);
-    if (isProtectedBySticky(caller, directory, child)) {
-      throw notPermitted("The directory is sticky and the entry belongs to another user");
+    if (isProtectedBySticky(state, caller, directory, child)) {
+      throw isOpenRoot(directory)
+          ? Denials.of(state, caller, directory, WRITE | EXECUTE)
+          : notPermitted("The directory is sticky and the entry belongs to another user");
     }
   }
 
@@ -204,19 +232,21 @@ public final class Permissions {
   public static boolean isRemovable(
       StateReader state, Caller caller, Inode directory, Inode child) {
     return isAllowed(state, caller, directory, WRITE | EXECUTE)
-        && !isProtectedBySticky(caller, directory, child);
+        && !isProtectedBySticky(state, caller, directory, child);
   }
 
-  private static boolean isProtectedBySticky(Caller caller, Inode directory, Inode child) {
-    return (directory.ownership().mode() & STICKY) != 0
-        && !isOwnerOrSuperuser(caller, child)
-        && caller.uid() != directory.ownership().uid();
+  private static boolean isProtectedBySticky(
+      StateReader state, Caller caller, Inode directory, Inode child) {
+    return !isOwnerOrSuperuser(caller, child)
+        && caller.uid() != directory.ownership().uid()
+        && ((directory.ownership().mode() & STICKY) != 0
+            || (isOpenRoot(directory) && !sharesGrant(state, caller, directory, WRITE)));
   }
 
   /// Clears the setuid and setgid bits after a write, unless the caller is a superuser.
   public static Inode.Ownership afterWrite(Caller caller, Inode.Ownership ownership) {
     int mode = caller.isRoot() ? ownership.mode() : withoutSetId(caller, ownership);
-    return new Inode.Ownership(ownership.uid(), ownership.gid(), mode);
+    return ownership.withMode(mode);
   }
 
   /// Clears setuid. Also clears setgid if the file is group-executable or the caller is not in its

@@ -1,7 +1,6 @@
 package io.skerry.metadata.rules.share;
 
 import io.skerry.metadata.model.file.Acl;
-import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Acls;
@@ -79,7 +78,9 @@ public final class LockoutCheck {
   }
 
   private boolean admits(Inode directory, int uid, int gid) {
-    var member = new Caller("", uid, gid, List.of(), /* superuser= */ false);
+    var member =
+        new Caller("", uid, gid, List.of(), /* superuser= */ false)
+            .withWithdrawals(caller.withdrawn());
     return Permissions.grants(state, member, directory, Permissions.READ | Permissions.EXECUTE);
   }
 
@@ -103,7 +104,7 @@ public final class LockoutCheck {
     ShareCoverage before = ShareCoverage.of(state, to.namespace(), from);
     Set<InodeId> passed = new TreeSet<>();
     ancestors(to.namespace(), from).forEach(it -> passed.add(it.id()));
-    ShareCoverage after = new ShareCoverage(before.all(), List.of(), List.of());
+    ShareCoverage after = ShareCoverage.none(state, to.namespace());
     Access access = OPEN;
     for (Inode directory : ancestors(to.namespace(), to.id())) {
       after = after.at(directory);
@@ -138,13 +139,11 @@ public final class LockoutCheck {
     if (both(before, after).users().keySet().stream().noneMatch(excluded::test)) {
       return Optional.empty();
     }
-    List<Dentry> entries =
-        TreePage.read(state, Caller.SERVICE, root, List.of(), MovedTree.MAX_ENTRIES + 1).entries();
+    List<Inode> entries = TreeSample.read(state, root, MovedTree.MAX_ENTRIES + 1);
     if (entries.size() > MovedTree.MAX_ENTRIES) {
       return Optional.of("more than " + MovedTree.MAX_ENTRIES + " entries");
     }
-    return Stream.concat(
-            Stream.of(root), entries.stream().flatMap(it -> state.get(it.childKey()).stream()))
+    return entries.stream()
         .map(it -> it.ownership().uid())
         .filter(excluded::test)
         .findFirst()

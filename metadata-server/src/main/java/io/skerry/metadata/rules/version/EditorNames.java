@@ -4,7 +4,7 @@ import io.skerry.proto.types.Name;
 import java.util.regex.Pattern;
 
 /// Recognizes the names that programs use while they save a file by renaming.
-final class EditorNames {
+public final class EditorNames {
   private static final Pattern TEMPORARY =
       Pattern.compile(
           String.join(
@@ -20,10 +20,29 @@ final class EditorNames {
 
   private static final Pattern BACKUP = Pattern.compile("(?i)(.*\\W)?(bak|backup|old|orig|save)");
 
+  /// The names that `mkstemp` and its relatives generate in sed, Perl, Python, Go, Rust and Excel.
+  private static final Pattern GENERATED =
+      Pattern.compile("(sed|XX|\\.?te?mp[._-]?)\\w{6,}(\\.\\w+)?|[0-9A-F]{8}");
+
+  /// What programs append to a file's own name while they write its next content.
+  private static final Pattern DRAFT_SUFFIX =
+      Pattern.compile("[._-]?(new|part|partial|lock|te?mp.*)|\\.?\\d{6,}");
+
   private EditorNames() {}
 
+  /// Returns whether renaming `name` to `original` is how a program saves `original`. Stricter than
+  /// [#isDraftOf], because a mistake would publish another file.
+  public static boolean isSaveOf(Name name, Name original) {
+    String text = name.value();
+    return isTemporary(name)
+        || GENERATED.matcher(text).matches()
+        || (text.startsWith("." + original) && text.length() > original.value().length() + 1)
+        || (text.startsWith(original.value())
+            && DRAFT_SUFFIX.matcher(text.substring(original.value().length())).matches());
+  }
+
   /// Returns whether files with this name get no versions.
-  static boolean isTemporary(Name name) {
+  public static boolean isTemporary(Name name) {
     return TEMPORARY.matcher(name.value()).matches();
   }
 

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CloseForWrite;
 import io.skerry.metadata.command.fs.CreateEntry;
 import io.skerry.metadata.command.fs.FencedRemoval;
@@ -29,12 +30,14 @@ import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.command.policy.SetShare;
+import io.skerry.metadata.command.share.AddShare;
+import io.skerry.metadata.command.share.RemoveShare;
 import io.skerry.metadata.command.snapshot.CreateSnapshot;
 import io.skerry.metadata.command.snapshot.LockSnapshot;
 import io.skerry.metadata.command.staging.DiscardStagedFile;
 import io.skerry.metadata.command.staging.StagedTarget;
 import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -73,9 +76,20 @@ final class SubmissionTest {
         NamespaceRole.WRITER);
   }
 
-  private static Command share(Optional<NamespaceRole> role) {
-    var directory = new SetShare.Directory(InodeId.ROOT, /* owned= */ true, List.of());
-    return new SetShare(1, ALICE, NAMESPACE, Share.Grantee.user(7), role, directory);
+  private static Command share(NamespaceRole role) {
+    Namespace namespace = MetadataFixture.clusterMapImport(1).namespaces().getFirst();
+    Share.Grantee grantee = Share.Grantee.user(7);
+    return role == NamespaceRole.NONE
+        ? new RemoveShare(1, ALICE, namespace, InodeId.ROOT, grantee)
+        : new AddShare(
+            1,
+            ALICE,
+            namespace,
+            MetadataFixture.at(""),
+            grantee,
+            role,
+            role,
+            new AddShare.Ids(1, 2));
   }
 
   @Test
@@ -103,10 +117,10 @@ final class SubmissionTest {
   @Test
   void fullDiskAllowsUsersToRevokeAccessButNotToGrantIt() {
     assertTrue(isAllowed(ALICE, new RevokeCredential(1, ALICE, "", Optional.empty())));
-    assertTrue(isAllowed(ALICE, share(Optional.of(NamespaceRole.NONE))));
-    assertTrue(isAllowed(ALICE, share(Optional.empty())));
+    assertTrue(isAllowed(ALICE, share(NamespaceRole.NONE)));
+
     assertTrue(isAllowed(ALICE, new GrantRole(ALICE, "demo", "user:bob", NamespaceRole.NONE)));
-    assertFalse(isAllowed(ALICE, share(Optional.of(NamespaceRole.READER))));
+    assertFalse(isAllowed(ALICE, share(NamespaceRole.READER)));
     assertFalse(isAllowed(ALICE, new GrantRole(ALICE, "demo", "user:bob", NamespaceRole.READER)));
   }
 

@@ -17,7 +17,6 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.command.session.EndSession;
-import io.skerry.metadata.command.share.ReapplyShares;
 import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
@@ -99,11 +98,11 @@ class P8ExactlyOnceTest {
   @Test
   void p5ReusedRequestNumberRevealsNoAttributesFromAnotherNamespace() {
     fixture.createFile(ALICE, "f", 0644);
-    var original = new ReapplyShares(fixture.tick(), ALICE, at("f"), /* keepMask= */ false);
+    var original = new SetAcl(fixture.tick(), ALICE, at("f"), /* isDefault= */ false, List.of());
     Outcome first = assertInstanceOf(Outcome.Done.class, requestIn(NAMESPACE, original));
 
     FileTarget elsewhere = new FileTarget(NAMESPACE + 1, InodeId.ROOT, List.of());
-    var other = new ReapplyShares(fixture.tick(), ALICE, elsewhere, /* keepMask= */ false);
+    var other = new SetAcl(fixture.tick(), ALICE, elsewhere, /* isDefault= */ false, List.of());
     assertRejected(ErrorCode.INVALID_ARGUMENT, requestIn(NAMESPACE + 1, other));
     assertEquals(first, requestIn(NAMESPACE, original));
   }

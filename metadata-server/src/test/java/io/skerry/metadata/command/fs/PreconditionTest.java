@@ -45,7 +45,8 @@ class PreconditionTest {
         List.of(),
         List.of(),
         /* inherit= */ false,
-        /* replaceXattrs= */ false);
+        /* replaceXattrs= */ false,
+        /* fromUmask= */ false);
   }
 
   private Unlink deleteIf(Inode seen) {

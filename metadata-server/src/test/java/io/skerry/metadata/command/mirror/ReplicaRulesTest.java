@@ -129,7 +129,8 @@ class ReplicaRulesTest {
             List.of(),
             List.of(),
             false,
-            true);
+            true,
+            /* fromUmask= */ false);
     return new SetExactAttributes(fixture.tick(), caller, at(path), attributes);
   }
 

@@ -187,7 +187,12 @@ final class P2ListingCacheTest {
     ReadSet cached = new ReadSet(view);
     ListReply reply = cache.list(query, cached, view.index(), root);
     assertEquals(
-        Replies.page(query.execute(uncached), root, view.index(), query.namesOnly()), reply);
+        Replies.page(
+            query.execute(uncached),
+            new Viewer(uncached, query.caller(), root),
+            view.index(),
+            query.namesOnly()),
+        reply);
     assertEquals(uncached.dependencies(), cached.dependencies());
     return reply;
   }

@@ -106,7 +106,8 @@ final class P5DirectoryScopeTest {
 
   private Caller container(int uid, Privilege privilege) {
     var volume = new TokenScope(false, "demo", scope.value()).with(privilege);
-    return new Caller(ALICE.principal(), uid, uid, List.of(), false, volume).in(namespace());
+    return new Caller(ALICE.principal(), uid, uid, List.of(), false, volume)
+        .in(fixture.store(), namespace());
   }
 
   @Test
@@ -133,7 +134,7 @@ final class P5DirectoryScopeTest {
   }
 
   private Caller confine(Caller user, InodeId directory) {
-    return limit(user, directory).in(namespace());
+    return limit(user, directory).in(fixture.store(), namespace());
   }
 
   private void setRoles(Roles roles) {
@@ -465,7 +466,9 @@ final class P5DirectoryScopeTest {
     assertEquals(
         shared.equals("up") ? List.of() : List.of(share(shared)),
         new ListShares(member, namespace())
-            .execute(fixture.store()).stream().map(ListShares.Entry::share).toList());
+            .page(fixture.store(), Optional.empty()).entries().stream()
+                .map(ListShares.Entry::share)
+                .toList());
   }
 
   @Test
@@ -485,7 +488,8 @@ final class P5DirectoryScopeTest {
   @Test
   void callerWhoseGrantsWereNotResolvedReachesNothing() {
     Namespace other = MetadataFixture.clusterMapImport(1).namespaces().getLast();
-    for (Caller caller : List.of(limit(ALICE, scope), limit(ALICE, scope).in(other))) {
+    for (Caller caller :
+        List.of(limit(ALICE, scope), limit(ALICE, scope).in(fixture.store(), other))) {
       assertDenied(() -> stat(caller, at("")));
       assertDenied(() -> read(caller, at("up/in/file")));
       assertDenied(() -> read(caller, byId(fixture.stat("up/in/file").id())));

@@ -15,6 +15,8 @@ import io.skerry.metadata.command.VersionFixture;
 import io.skerry.metadata.command.fs.MakeSymbolicLink;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.query.InspectLink;
@@ -31,6 +33,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,7 @@ import org.junit.jupiter.api.function.Executable;
 final class P5LinkScopeTest {
   private final MetadataFixture fixture = new MetadataFixture();
   private final VersionFixture files = new VersionFixture(fixture);
+  private long lastLink;
 
   P5LinkScopeTest() {
     for (String directory : List.of("up", "up/in", "up/in/sub")) {
@@ -63,11 +67,26 @@ final class P5LinkScopeTest {
   }
 
   private InspectLink.Result inspect(Caller creator, String path) throws RejectedException {
-    return new InspectLink(creator.in(namespace()), namespace(), at(path)).execute(fixture.store());
+    return new InspectLink(creator.in(fixture.store(), namespace()), namespace(), at(path))
+        .execute(fixture.store());
+  }
+
+  private String bind(InspectLink.Result link) {
+    long id = ++lastLink;
+    fixture.runOk(state -> {
+      Inode target = state.get(link.inode().key()).orElseThrow();
+      var bound = new ArrayList<>(target.sharing().links());
+      bound.add(new Sharing.Link(id, false));
+      state.put(target.withSharing(target.sharing().withLinks(bound)));
+      return Outcome.done();
+    });
+    return Long.toHexString(id);
   }
 
   private Caller visitor(Caller creator, InspectLink.Result link) {
-    return creator.visitor(link.scope(), new LinkScope("id", link.file())).in(namespace());
+    return creator
+        .visitor(link.scope(), new LinkScope(bind(link), link.file()))
+        .in(fixture.store(), namespace());
   }
 
   private Caller visitor(String path) throws RejectedException {
@@ -125,7 +144,7 @@ final class P5LinkScopeTest {
     fixture.runOk(new MakeSymbolicLink(1, ALICE, at("up/in/abs"), "/demo/up/secret"));
     Caller visitor = visitor("up/in");
 
-    assertFails(ErrorCode.NOT_A_DIRECTORY, () -> read(visitor, at("out/in/file")));
+    assertFails(ErrorCode.NOT_FOUND, () -> read(visitor, at("out/in/file")));
     for (String name : List.of("out", "abs")) {
       var following = new FileTarget(NAMESPACE, InodeId.ROOT, at(name).names(), true);
       assertFails(
@@ -147,7 +166,7 @@ final class P5LinkScopeTest {
   }
 
   @Test
-  void fileLinkCoversOneNameAndOnlyARegularFile() throws RejectedException {
+  void fileLinkCoversOnlyItsFile() throws RejectedException {
     Caller visitor = visitor("up/in/file");
     FileTarget open = byId("up/in/file", FileTarget.OpenProof.RECENT);
 
@@ -158,27 +177,24 @@ final class P5LinkScopeTest {
     }
 
     files.move("up/in/file", "up/in/private");
-    assertFails(ErrorCode.PERMISSION_DENIED, () -> read(visitor, open));
     files.move("up/in/sub", "up/in/file");
-    assertFails(ErrorCode.NOT_FOUND, () -> list(visitor, at("file")));
+    assertEquals(2, read(visitor, at("file")));
     assertHidden(visitor, at("file/deep"));
-    files.move("up/in/file", "up/in/sub");
-    files.save("up/in/file", 7);
-    assertEquals(7, read(visitor, at("file")));
+
+    files.delete("up/in/private", /* permanently= */ false);
+    assertFails(ErrorCode.NOT_FOUND, () -> read(visitor, at("file")));
+    assertThrows(RejectedException.class, () -> read(visitor, open));
   }
 
   @Test
   void linkLosesWhatItsCreatorLoses() throws RejectedException {
     fixture.mkdir(BOB, "up/bob", 0755);
-    fixture.createFile(BOB, "up/bob/own", 0600);
+    fixture.createFile(BOB, "up/bob/own", 0640);
     fixture.createFile(ADMIN, "up/bob/private", 0600);
     InspectLink.Result link = inspect(BOB, "up/bob");
 
     assertEquals(0, read(visitor(BOB, link), at("own")));
-    assertEquals(
-        Denials.ofLink().text(),
-        assertThrows(RejectedException.class, () -> read(visitor(BOB, link), at("private")))
-            .text());
+    assertFails(ErrorCode.NOT_FOUND, () -> read(visitor(BOB, link), at("private")));
 
     setRoles(Roles.OPEN.withDefaultRole(NamespaceRole.NONE));
     assertHidden(visitor(BOB, link), at("own"));
@@ -217,7 +233,7 @@ final class P5LinkScopeTest {
   private Credential link(String path) throws RejectedException {
     InspectLink.Result target = inspect(ALICE, path);
     return new Credential(
-        path,
+        bind(target),
         Role.USER,
         "alice",
         0,
@@ -227,7 +243,7 @@ final class P5LinkScopeTest {
   }
 
   private List<String> listed(Caller caller, List<Credential> links) {
-    return new ListLinks(caller.in(namespace()), namespace(), links)
+    return new ListLinks(caller.in(fixture.store(), namespace()), namespace(), links)
         .execute(fixture.store()).stream().map(it -> it.path() + ' ' + it.revocable()).toList();
   }
 

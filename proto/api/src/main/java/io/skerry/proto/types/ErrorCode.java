@@ -107,6 +107,8 @@ public enum ErrorCode {
   /// The uncommitted data of other clients uses the rest of a quota. The client library waits until
   /// its call timeout, and then reports `QUOTA_EXCEEDED`.
   QUOTA_RESERVED(131, "EDQUOT", Status.RESOURCE_EXHAUSTED, false, "Disk quota reserved"),
+  /// A share was removed or does not exist, but its grantee has access by other means.
+  ACCESS_REMAINS(170, "EPERM", Status.FAILED_PRECONDITION, false, "Access remains"),
   INTERNAL(50, "EIO", Status.INTERNAL, false, "Internal error");
 
   /// The class of an error, named as the gRPC status with which it is sent.

@@ -13,16 +13,15 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// A command that adds or removes the shares of one directory.
+/// A command that adds or removes the shares of one file or directory.
 abstract class ShareChange extends PathCommand {
-  private static final long PROGRESS_ENTRIES = 20_000;
 
   private record Result(String path, String grantee, NamespaceRole role, ShareUpdate update) {}
 
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
+  @Parameters(index = "0", paramLabel = "PATH", description = "The directory or file.")
   private String path = "";
 
   @Parameters(
@@ -31,8 +30,6 @@ abstract class ShareChange extends PathCommand {
       paramLabel = "GRANTEE",
       description = "user:NAME or group:NAME.")
   private List<String> grantees = List.of();
-
-  private long reported;
 
   /// Changes one share and reports the result.
   abstract void change(Skerry skerry, RemotePath directory, String grantee) throws IOException;
@@ -51,21 +48,11 @@ abstract class ShareChange extends PathCommand {
           json,
           () -> {
             for (String grantee : grantees) {
-              reported = 0;
+
               runAll(skerry.files(), List.of(directory), (_, it) -> change(skerry, it, grantee));
             }
             return exitCode();
           });
-    }
-  }
-
-  /// Shows the progress of a large tree.
-  void progress(long visited) {
-    if (visited - reported >= PROGRESS_ENTRIES) {
-      reported = visited;
-      terminal()
-          .note(
-              "checked the ACLs of " + visited + " entries; if interrupted, run the command again");
     }
   }
 
@@ -89,9 +76,5 @@ abstract class ShareChange extends PathCommand {
                       result.path(),
                       ShellCommand.of("skerry setfacl -m other::--- %s", result.path())));
     }
-  }
-
-  static String entries(long count) {
-    return count + (count == 1 ? " entry" : " entries");
   }
 }

@@ -5,11 +5,10 @@ import picocli.CommandLine.Command;
 /// Parent of the share commands.
 @Command(
     name = "share",
-    header = "Share a directory with users or groups, or publish files with a link.",
+    header = "Share directories and files with users or groups, or publish them with a link.",
     description = {
-      "A share gives access to one directory tree and to nothing else in its namespace. Members"
-          + " who",
-      "may write can edit each other's files."
+      "A share gives access to one directory tree or file, and to nothing else in its namespace.",
+      "Members who may write can edit each other's files."
     },
     subcommands = {
       ShareAdd.class,

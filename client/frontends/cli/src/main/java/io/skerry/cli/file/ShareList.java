@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /// Lists shares.
 @Command(
     name = "list",
-    header = "List shared directories.",
+    header = "List shared directories and files.",
     description =
         "Owners of a namespace see all its shares, and other users those that they can reach.",
     footer = {"  skerry share list", "  skerry share list /data/team"})
@@ -47,11 +47,9 @@ public final class ShareList extends Subcommand {
         Table table = new Table("PATH", "GRANTEE", "ACCESS", "SHARED BY");
         for (ShareStatus share : shares) {
           table.row(
-              share.path().orElse("/" + share.namespace() + " (a directory in the trash)"),
+              share.path().orElse("/" + share.namespace() + " (in the trash)"),
               share.grantee(),
-              share.role() == NamespaceRole.NONE
-                  ? "none (run share remove again)"
-                  : access(share.role()),
+              access(share.role()),
               share.grantor());
         }
         table.print(terminal());

@@ -5,7 +5,6 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.AccessChanges;
 import io.skerry.client.FileSystem;
-import io.skerry.client.ShareStatus;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
@@ -18,10 +17,12 @@ import picocli.CommandLine.Command;
 /// Ends a share.
 @Command(
     name = "remove",
-    header = "Stop sharing a directory with a user or group.",
+    header = "Stop sharing a directory or a file with a user or group.",
     description = {
-      "Access ends within a minute. The grantee's files stay in the directory, and copies on the",
-      "grantee's devices are not deleted."
+      "Access ends within a minute. If the grantee still has access by other means, the share is",
+      "removed, and the command fails and names them. The grantee's files stay in the directory,"
+          + " and",
+      "copies on the grantee's devices are not deleted."
     },
     footer = {"  skerry share remove /data/team user:bob"})
 public final class ShareRemove extends ShareChange {
@@ -30,7 +31,7 @@ public final class ShareRemove extends ShareChange {
     String named = resolve(skerry.files(), directory);
     AccessChanges.ShareResult result =
         new AccessChanges(skerry)
-            .unshare(named, grantee, this::progress)
+            .unshare(named, grantee, _ -> {})
             .orElseThrow(() ->
                 CommandException.of(
                     "%s is not shared with %s; see: %s"
@@ -39,19 +40,6 @@ public final class ShareRemove extends ShareChange {
     String path = result.path();
     ShareUpdate update = result.update();
     print(path + " is no longer shared with " + grantee, path, grantee, NamespaceRole.NONE, update);
-    for (ShareStatus other : result.remaining()) {
-      terminal()
-          .error(
-              "%s still has access through the share of %s with %s"
-                  .formatted(grantee, other.path().orElse("a deleted directory"), other.grantee()));
-    }
-    warnIfPublic(result);
-    if (update.unreadable() > 0) {
-      throw CommandException.of(
-          path
-              + ": the share's role has ended, but its ACL entries remain in directories that you"
-              + " may not list; ask an administrator to run this command again");
-    }
   }
 
   /// Tolerates a directory that the caller may not look up, as [AccessChanges#unshare] does.

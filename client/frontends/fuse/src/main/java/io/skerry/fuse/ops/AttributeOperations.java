@@ -59,8 +59,7 @@ final class AttributeOperations {
     }
   }
 
-  void set(Node node, SetAttributes requested, int thread, Reply reply)
-      throws SkerryException, FuseException {
+  void set(Node node, SetAttributes requested, Reply reply) throws SkerryException, FuseException {
     if (requested.mode().isPresent() && node.type() == FileType.SYMBOLIC_LINK) {
       throw new FuseException(Errno.EOPNOTSUPP, "a symbolic link has no mode");
     }
@@ -86,11 +85,7 @@ final class AttributeOperations {
         && (times.now() || !appliedByCommit || !commitAttributes.matches(latest.get()))) {
       latest = Optional.of(setTimes(node, path, times));
     }
-    if (mode.isPresent()) {
-      Optional<FileStatus> shared =
-          CopiedPermissions.onModeSet(context, node, thread, mode.getAsInt());
-      latest = shared.isPresent() ? shared : latest;
-    }
+
     FileStatus status = latest.isPresent() ? latest.get() : context.status(node);
     node.requireSameInode(status);
     file.ifPresent(open -> open.updateStatus(status));

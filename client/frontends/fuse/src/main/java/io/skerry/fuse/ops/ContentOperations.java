@@ -251,9 +251,7 @@ final class ContentOperations {
     }
     FileStatus status = editor.status();
     Node node = context.nodes().recordLookup(parent, create.name(), status);
-    if (status.version() == 1) {
-      CopiedPermissions.onCreated(node, status, thread, create.umask());
-    }
+
     OpenedFile file = openFiles.registerCreated(context.files(), node, editor);
     if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
       // Another client created the file after the kernel's lookup.
@@ -274,7 +272,7 @@ final class ContentOperations {
     FileEditor editor = context.files().edit(context.nodes().path(parent, "(unnamed)"), options);
     FileStatus status = editor.status();
     Node node = context.nodes().recordUnnamed(status);
-    CopiedPermissions.onCreated(node, status, thread, create.umask());
+
     OpenedFile file = openFiles.registerCreated(context.files(), node, editor);
     boolean reads = (create.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
     reply.entry(node.id(), context.attributes(node, status));

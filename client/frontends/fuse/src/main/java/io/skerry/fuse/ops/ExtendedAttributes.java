@@ -91,7 +91,7 @@ final class ExtendedAttributes {
     return AclXattrs.encode(entries, accounts, ids);
   }
 
-  private void setAcl(Node node, String name, List<AclEntry> entries, int thread)
+  private void setAcl(Node node, String name, List<AclEntry> entries)
       throws SkerryException, FuseException {
     requireAclSupport(node);
     String path = context.pathForUpdate(node);
@@ -100,7 +100,6 @@ final class ExtendedAttributes {
     } else {
       attributes().setAcl(path, entries);
     }
-    CopiedPermissions.onAclSet(context, node, thread, name.equals(PosixAcl.DEFAULT), entries);
   }
 
   void list(Node node, Operation.ListExtendedAttributes list, Reply reply)
@@ -135,11 +134,10 @@ final class ExtendedAttributes {
     return names;
   }
 
-  void set(Node node, Operation.SetExtendedAttribute set, int thread)
-      throws SkerryException, FuseException {
+  void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
     if (AclXattrs.isAclName(set.name())) {
-      setAcl(node, set.name(), AclXattrs.toCluster(AclXattrs.decode(value), ids), thread);
+      setAcl(node, set.name(), AclXattrs.toCluster(AclXattrs.decode(value), ids));
       return;
     }
     requireUserPrefix(set.name());
@@ -156,10 +154,10 @@ final class ExtendedAttributes {
     attributes().set(context.pathForUpdate(node), set.name(), value, existing);
   }
 
-  void remove(Node node, Operation.RemoveExtendedAttribute remove, int thread)
+  void remove(Node node, Operation.RemoveExtendedAttribute remove)
       throws SkerryException, FuseException {
     if (AclXattrs.isAclName(remove.name())) {
-      setAcl(node, remove.name(), List.of(), thread);
+      setAcl(node, remove.name(), List.of());
       return;
     }
     requireUserPrefix(remove.name());

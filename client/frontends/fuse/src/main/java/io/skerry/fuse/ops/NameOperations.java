@@ -63,15 +63,14 @@ final class NameOperations {
     reply.bytes(bytes);
   }
 
-  void makeDirectory(Node parent, Operation.MakeDirectory request, int thread, Reply reply)
+  void makeDirectory(Node parent, Operation.MakeDirectory request, Reply reply)
       throws SkerryException, FuseException {
     String path = context.nodes().path(parent, request.name());
     FileStatus created =
         context
             .files()
             .createDirectory(path, request.mode() & Modes.PERMISSIONS, umask(request.umask()));
-    Node node = context.replyEntry(parent, request.name(), created, reply);
-    CopiedPermissions.onCreated(node, created, thread, request.umask());
+    context.replyEntry(parent, request.name(), created, reply);
   }
 
   void makeSymbolicLink(Node parent, Operation.MakeSymbolicLink request, Reply reply)

@@ -182,7 +182,7 @@ public final class RequestDispatcher implements RequestHandler {
     switch (operation) {
       case Operation.Lookup lookup -> lookUp(context, node, lookup, thread, reply);
       case Operation.ReadLink _ -> names.readLink(node, reply);
-      case Operation.MakeDirectory request -> names.makeDirectory(node, request, thread, reply);
+      case Operation.MakeDirectory request -> names.makeDirectory(node, request, reply);
       case Operation.MakeSymbolicLink request -> names.makeSymbolicLink(node, request, reply);
       case Operation.MakeNode request -> names.makeNode(node, request, reply);
       case Operation.Link link -> names.link(node, link, reply);
@@ -190,12 +190,12 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.RemoveDirectory remove -> names.removeDirectory(node, remove);
       case Operation.Rename rename -> names.rename(node, rename);
       case Operation.GetAttributes _ -> attributes.get(node, thread, reply);
-      case Operation.SetAttributes set -> attributes.set(node, set, thread, reply);
+      case Operation.SetAttributes set -> attributes.set(node, set, reply);
       case Operation.Access access -> attributes.access(node, access);
       case Operation.GetExtendedAttribute get -> xattrs.get(node, get, reply);
       case Operation.ListExtendedAttributes list -> xattrs.list(node, list, reply);
-      case Operation.SetExtendedAttribute set -> xattrs.set(node, set, thread);
-      case Operation.RemoveExtendedAttribute remove -> xattrs.remove(node, remove, thread);
+      case Operation.SetExtendedAttribute set -> xattrs.set(node, set);
+      case Operation.RemoveExtendedAttribute remove -> xattrs.remove(node, remove);
       case Operation.Open open -> contents.open(context, node, open, thread, reply);
       case Operation.Create create -> contents.create(context, node, create, thread, reply);
       case Operation.CreateUnnamed create ->

@@ -43,7 +43,6 @@ public final class Node {
 
   private volatile Optional<NodeAttributes> reportedAttributes = Optional.empty();
 
-  private volatile Optional<Creator> creator = Optional.empty();
   private int mappableHandles;
   private int walks;
   private int childLookups;
@@ -83,17 +82,6 @@ public final class Node {
       int order = Long.compare(parent, other.parent);
       return order != 0 ? order : name.compareTo(other.name);
     }
-  }
-
-  /// The thread that created an inode with an inherited ACL through this mount, and its umask.
-  public record Creator(int thread, int umask) {}
-
-  public Optional<Creator> creator() {
-    return creator;
-  }
-
-  public void setCreator(Optional<Creator> changed) {
-    creator = changed;
   }
 
   public long cachedUntilNanos() {

@@ -1,6 +1,5 @@
 package io.skerry.console.files;
 
-import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -52,7 +51,7 @@ final class AccessRoutes {
   /// @param folder the path, or its parent if it is not a directory
   /// @param removeAny false if the sticky bit protects other users' entries
   /// @param manage whether the user is an owner of the namespace
-  /// @param share whether the user may share the directory with users and groups
+  /// @param share whether the user may share the entry with users and groups
   /// @param purge whether the user may delete from the trash
   /// @param snapshots whether the user can read or create any
   record Access(
@@ -93,10 +92,8 @@ final class AccessRoutes {
     }
     roles.values().removeIf(NamespaceRole.NONE::equals);
     Map<String, ShareStatus> shared = new TreeMap<>();
-    for (ShareStatus share : files.shares().list("/")) {
+    for (ShareStatus share : files.shares().received()) {
       if (share.path().isPresent()
-          && share.role() != NamespaceRole.NONE
-          && user.isIncludedIn(share.grantee())
           && !(share.path().get() + "/").startsWith(homePath(user) + "/")) {
         shared.merge(share.path().get(), share, (a, b) -> a.role().includes(b.role()) ? a : b);
       }
@@ -146,10 +143,12 @@ final class AccessRoutes {
     boolean member = role.includes(NamespaceRole.WRITER) && !isGuest(user, existing);
     return new Access(
         (status.isDirectory() ? path : existing.parent()).text(),
-        !status.isHistory() && isPermitted(() -> canWrite(user, status)),
+        !status.isHistory() && isPermitted(() -> canWrite(status)),
         (status.mode() & STICKY) == 0 || owns || user.role().equals(Optional.of(Role.ADMIN)),
         manage,
-        status.isDirectory() && !status.isHistory() && (manage || (member && owns)),
+        (status.isDirectory() || status.isRegular())
+            && !status.isHistory()
+            && (manage || (member && owns)),
         manage || member,
         manage
             || (role != NamespaceRole.NONE
@@ -157,14 +156,9 @@ final class AccessRoutes {
   }
 
   /// Only the server knows the role at a path, the credential's scope and the state of mirrors.
-  private boolean canWrite(UserAccount user, FileStatus status) throws SkerryException {
+  private boolean canWrite(FileStatus status) throws SkerryException {
     String path =
         files.stat(status.path()).isSymbolicLink() ? files.realPath(status.path()) : status.path();
-    FileAcls acls =
-        status.hasAcl() ? files.attributes().acl(path) : new FileAcls(status, List.of(), List.of());
-    if (!acls.allows(user, WRITE)) {
-      return false;
-    }
     files.access(path, WRITE);
     return true;
   }

@@ -23,7 +23,8 @@ public final class EntryAttributesMapper {
         EntryAttributesInfo.newBuilder()
             .setMode(attributes.mode())
             .setInherit(attributes.inherit())
-            .setMirrored(attributes.mirrored());
+            .setMirrored(attributes.mirrored())
+            .setFromUmask(attributes.fromUmask());
     if (attributes.atime().isPresent()) {
       message.setAtimeNanos(nanos(path, attributes.atime().get()));
     }

@@ -39,7 +39,9 @@ public final class FileStatusMapper {
         attributes.getAcl(),
         !attributes.getNoExtendedAttributes(),
         attributes.getHoleBytes(),
-        attributes.getAclId());
+        attributes.getAclId(),
+        attributes.getPrivateWithAcl()
+            || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()));
   }
 
   /// Returns a status with the version that the caller wrote. A response may already include

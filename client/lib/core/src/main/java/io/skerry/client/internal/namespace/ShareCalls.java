@@ -18,14 +18,13 @@ import io.skerry.proto.rpc.LinkInfo;
 import io.skerry.proto.rpc.LinkServiceGrpc;
 import io.skerry.proto.rpc.ListLinksReply;
 import io.skerry.proto.rpc.ListLinksRequest;
+import io.skerry.proto.rpc.ListSharesReply;
 import io.skerry.proto.rpc.ListSharesRequest;
-import io.skerry.proto.rpc.ReapplySharesRequest;
-import io.skerry.proto.rpc.SetShareRequest;
+import io.skerry.proto.rpc.PutShareReply;
+import io.skerry.proto.rpc.ShareChangeRequest;
 import io.skerry.proto.rpc.ShareInfo;
 import io.skerry.proto.rpc.ShareRef;
 import io.skerry.proto.rpc.ShareServiceGrpc;
-import io.skerry.proto.rpc.UpdateShareAclsReply;
-import io.skerry.proto.rpc.UpdateShareAclsRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.security.SecureRandom;
@@ -35,20 +34,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongConsumer;
 
 /// Implements [Shares] with metadata requests.
 public final class ShareCalls implements Shares {
-  private static final int MAX_NAMED = 5;
+
   private static final int SEED_BYTES = 32;
-
-  /// Bounds the passes over a tree in which entries keep moving.
-  private static final int MAX_PASSES = 4;
-
-  /// The errors for a directory that the caller cannot reach or that was deleted.
-  private static final Set<ErrorCode> UNREACHABLE =
-      Set.of(ErrorCode.PERMISSION_DENIED, ErrorCode.STALE);
 
   private final MetadataCalls calls;
 
@@ -65,37 +56,54 @@ public final class ShareCalls implements Shares {
           ErrorCode.INVALID_ARGUMENT, "a share gives the reader or the writer role");
     }
     FileStatus status = calls.stat(directory, LinkPolicy.FOLLOW, 0);
-    if (!status.isDirectory()) {
-      throw directory.failure(
-          ErrorCode.NOT_A_DIRECTORY,
-          "only directories can be shared; move the file into a directory of its own");
-    }
-    ShareRef share = reference(directory.namespace(), status.inode(), grantee);
-    set(directory, SetShareRequest.newBuilder().setShare(share).setRole(role.number()));
-    return updateAcls(directory, share, progress);
+    var request =
+        ShareChangeRequest.newBuilder()
+            .setShare(reference(directory.namespace(), status.inode(), grantee))
+            .setRole(role.number())
+            .setFile(directory.reference(LinkPolicy.FOLLOW));
+    return update(change(directory, request));
   }
 
   @Override
   public ShareUpdate remove(ShareStatus status, LongConsumer progress) throws SkerryException {
-    RemotePath directory = RemotePath.parse(status.path().orElse("/" + status.namespace()));
-    ShareRef share = reference(status.namespace(), status.inode(), status.grantee());
-    set(
-        directory,
-        SetShareRequest.newBuilder().setShare(share).setRole(NamespaceRole.NONE.number()));
-    ShareUpdate update;
-    try {
-      update = updateAcls(directory, share, progress);
-    } catch (SkerryException e) {
-      if (!UNREACHABLE.contains(e.errorCode())) {
-        throw e;
-      }
-      // The share stays listed, so that somebody who can reach the directory can finish.
-      return new ShareUpdate(0, 0, List.of(), 0, 1);
+    RemotePath path = RemotePath.parse(status.path().orElse("/" + status.namespace()));
+    String grantee = status.grantee();
+    var request =
+        ShareChangeRequest.newBuilder()
+            .setShare(reference(status.namespace(), status.inode(), grantee))
+            .setRole(NamespaceRole.NONE.number());
+    PutShareReply reply = change(path, request);
+    if (reply.getRemainingCount() > 0) {
+      throw path.failure(
+          ErrorCode.ACCESS_REMAINS,
+          "%s, but %s still has access through %s"
+              .formatted(
+                  reply.getChanged() ? "the share was removed" : "it has no such share of its own",
+                  grantee,
+                  String.join(", and ", reply.getRemainingList())));
     }
-    if (update.unreadable() == 0) {
-      set(directory, SetShareRequest.newBuilder().setShare(share));
+    if (!reply.getChanged()) {
+      throw path.failure(ErrorCode.NOT_FOUND, "it is not shared with " + grantee);
     }
-    return update;
+    return update(reply);
+  }
+
+  /// What the change takes away is recorded first, so that it stays withdrawn whatever happens
+  /// next.
+  private PutShareReply change(RemotePath path, ShareChangeRequest.Builder request)
+      throws SkerryException {
+    if (request.getRole() != NamespaceRole.WRITER.number()) {
+      calls.mutateCluster(
+          path.toString(),
+          ShareServiceGrpc.getWithdrawShareMethod(),
+          id -> request.setId(id).build());
+    }
+    return calls.mutate(
+        path, ShareServiceGrpc.getPutShareMethod(), id -> request.setId(id).build());
+  }
+
+  private static ShareUpdate update(PutShareReply reply) {
+    return new ShareUpdate(reply.getChanged() ? 1 : 0, 0, List.of(), 0, 0);
   }
 
   private static ShareRef reference(String namespace, long inode, String grantee) {
@@ -106,73 +114,44 @@ public final class ShareCalls implements Shares {
         .build();
   }
 
-  private void set(RemotePath directory, SetShareRequest.Builder request) throws SkerryException {
-    calls.mutateCluster(
-        directory.toString(),
-        ShareServiceGrpc.getSetShareMethod(),
-        id -> request.setId(id).build());
-  }
-
-  /// A tree that takes several requests is visited again until nothing changes, because an entry
-  /// can move to a part that has already been visited.
-  private ShareUpdate updateAcls(RemotePath directory, ShareRef share, LongConsumer progress)
-      throws SkerryException {
-    long visited = 0;
-    long changed = 0;
-    long opened = 0;
-    List<String> openedPaths = new ArrayList<>();
-    for (int pass = 1; ; pass++) {
-      long changedBefore = changed;
-      long restricted = 0;
-      long unreadable = 0;
-      int requests = 0;
-      var request = UpdateShareAclsRequest.newBuilder().setShare(share);
-      do {
-        UpdateShareAclsReply reply =
-            calls.mutate(
-                directory,
-                ShareServiceGrpc.getUpdateShareAclsMethod(),
-                id -> request.setId(id).build());
-        request.clearCursor().addAllCursor(reply.getCursorList());
-        requests++;
-        changed += reply.getChanged();
-        opened += reply.getOpened();
-        reply.getOpenedPathsList().stream()
-            .limit(MAX_NAMED - openedPaths.size())
-            .forEach(openedPaths::add);
-        restricted += reply.getRestricted();
-        unreadable += reply.getUnreadable();
-        visited += reply.getVisited();
-        progress.accept(visited);
-      } while (request.getCursorCount() > 0);
-      if (requests == 1 || changed == changedBefore || pass == MAX_PASSES) {
-        return new ShareUpdate(changed, opened, openedPaths, restricted, unreadable);
-      }
-    }
+  @Override
+  public List<ShareStatus> list(String path) throws SkerryException {
+    return list(selecting(path));
   }
 
   @Override
-  public List<ShareStatus> list(String path) throws SkerryException {
+  public List<ShareStatus> covering(String path) throws SkerryException {
+    return RemotePath.parse(path).isClusterRoot()
+        ? List.of()
+        : list(selecting(path).setCovering(true));
+  }
+
+  @Override
+  public List<ShareStatus> received() throws SkerryException {
+    return list(ListSharesRequest.newBuilder().setReceived(true));
+  }
+
+  private static ListSharesRequest.Builder selecting(String path) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    var request = ListSharesRequest.newBuilder().setNamespace(parsed.namespace()).build();
-    String selected = parsed.isClusterRoot() ? "/" : parsed + "/";
-    return calls
-        .queryCluster(ShareServiceGrpc.getListSharesMethod(), request)
-        .getSharesList()
-        .stream()
-        .filter(it ->
-            it.getPath().isEmpty()
-                ? parsed.names().isEmpty()
-                : overlap(it.getPath() + "/", selected))
+    return ListSharesRequest.newBuilder()
+        .setNamespace(parsed.namespace())
+        .setPath(parsed.isClusterRoot() ? "" : parsed.toString());
+  }
+
+  private List<ShareStatus> list(ListSharesRequest.Builder request) throws SkerryException {
+    List<ShareInfo> all = new ArrayList<>();
+    do {
+      ListSharesReply page =
+          calls.queryCluster(ShareServiceGrpc.getListSharesMethod(), request.build());
+      all.addAll(page.getSharesList());
+      request.setAfter(page.getNext());
+    } while (!request.getAfter().isEmpty());
+    return all.stream()
         .sorted(
             Comparator.comparing(ShareInfo::getPath)
                 .thenComparing(it -> it.getShare().getGrantee()))
         .map(ShareCalls::status)
         .toList();
-  }
-
-  private static boolean overlap(String first, String second) {
-    return first.startsWith(second) || second.startsWith(first);
   }
 
   private static ShareStatus status(ShareInfo info) {
@@ -182,7 +161,8 @@ public final class ShareCalls implements Shares {
         info.getShare().getDirectory(),
         info.getShare().getGrantee(),
         NamespaceRole.ofNumber(info.getRole()).orElse(NamespaceRole.NONE),
-        info.getGrantor());
+        info.getGrantor(),
+        info.getFile());
   }
 
   @Override
@@ -202,6 +182,7 @@ public final class ShareCalls implements Shares {
             .setTtlSeconds((int) Math.min(ttl.toSeconds(), Integer.MAX_VALUE))
             .setPassword(password)
             .setNote(note);
+    calls.mutate(target, LinkServiceGrpc.getBindLinkMethod(), id -> request.setId(id).build());
     CreateLinkReply reply =
         calls.mutateCluster(
             target.toString(),
@@ -249,11 +230,8 @@ public final class ShareCalls implements Shares {
   }
 
   @Override
+  @Deprecated
   public FileStatus reapply(String path, boolean keepMask) throws SkerryException {
-    RemotePath parsed = RemotePath.parseInNamespace(path);
-    var request =
-        ReapplySharesRequest.newBuilder().setFile(parsed.reference()).setKeepMask(keepMask);
-    return calls.mutateToStatus(
-        parsed, ShareServiceGrpc.getReapplySharesMethod(), id -> request.setId(id).build());
+    return calls.stat(RemotePath.parseInNamespace(path), LinkPolicy.NO_FOLLOW, 0);
   }
 }

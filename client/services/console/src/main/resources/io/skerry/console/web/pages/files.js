@@ -52,8 +52,8 @@ function Places({ places: { home, homePath, shared, namespaces }, params, reload
   return html`
     ${shared.length > 0 && html`
       <${Tiles} title="Shared with you">
-        ${shared.map(({ path, role, grantor }) => html`
-          <${Tile} key=${path} icon="folder" path=${path}>
+        ${shared.map(({ path, role, grantor, file }) => html`
+          <${Tile} key=${path} icon=${file ? 'file' : 'folder'} path=${path}>
             <div class="muted small">From ${grantor} · ${ACCESS[role]}</div>
           <//>`)}
       <//>`}

@@ -34,7 +34,8 @@ function PlaceChoices({ onOpen }) {
   const choices = ({ home, homePath, shared, namespaces }) => html`
     <ul>
       ${home === 'ready' && html`<${Choice} path=${homePath} title="My files" onOpen=${onOpen} />`}
-      ${shared.map(({ path, grantor }) => html`<${Choice} path=${path} note="From ${grantor}" onOpen=${onOpen} />`)}
+      ${shared.filter(({ file }) => !file).map(({ path, grantor }) =>
+        html`<${Choice} path=${path} note="From ${grantor}" onOpen=${onOpen} />`)}
       ${namespaces.map((name) => html`<${Choice} icon="layers" path="/${name}" onOpen=${onOpen} />`)}
     </ul>`;
   return html`<${Async} query=${useQuery('/api/files/places')}>${choices}<//>`;

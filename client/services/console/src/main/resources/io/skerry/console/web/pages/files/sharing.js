@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { post, session } from '../../lib/api.js';
-import { plural } from '../../lib/format.js';
+
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
 import { Async, Button, errorTitle, Notice } from '../../ui/components.js';
@@ -8,7 +8,7 @@ import { Dialog, openDialog } from '../../ui/dialogs.js';
 import { Icon } from '../../ui/icons.js';
 import { RowAction } from './controls.js';
 import { LinkSection } from './links.js';
-import { Name, printable } from './names.js';
+import { Name } from './names.js';
 import { isWithin } from './paths.js';
 
 export const ACCESS = { reader: 'Can view', writer: 'Can edit' };
@@ -16,24 +16,9 @@ export const ACCESS = { reader: 'Can view', writer: 'Can edit' };
 /** Turns `user:NAME` or `group:NAME` into a label. */
 export const granteeName = (grantee) => grantee.replace(/^user:/, '').replace(/^group:(.*)/, '$1 (group)');
 
-/** Returns the warnings that `skerry share` prints after a change. */
-function warnings(grantee, removed, { path, update, openToEverybody, remaining }) {
-  const name = granteeName(grantee);
-  const limited = Math.max(update.restricted, update.unreadable);
-  const examples = update.openedPaths.map(printable).join(', ');
-  return [
-    !removed && update.opened > 0 &&
-      `Members can now read ${plural(update.opened, 'item')} that only the owner could read before, such as ${examples}.`,
-    !removed && limited > 0 && `${name} has less access to ${plural(limited, 'item')} whose owners restrict them.`,
-    removed && update.unreadable > 0 &&
-      'The share has ended, but its permissions remain in folders that you cannot list. Ask an administrator to ' +
-        'remove it again.',
-    ...remaining.map((other) =>
-      `${name} still has access through the share of ${printable(other.path ?? 'a deleted folder')} with ` +
-        `${granteeName(other.grantee)}.`),
-    openToEverybody && `Every user can open this folder, because everybody has a role in /${path.split('/')[1]}.`,
-  ].filter(Boolean);
-}
+/** Returns the warning that `skerry share add` prints. */
+const warnings = ({ path, openToEverybody }) =>
+  openToEverybody ? [`Every user can open this, because everybody has a role in /${path.split('/')[1]}.`] : [];
 
 const AccessSelect = (props) => html`
   <select ...${props}>
@@ -70,9 +55,9 @@ function Member({ share: { path, grantee, role, grantor }, inherited, editable, 
     <li>
       <${Icon} name=${grantee.startsWith('group:') ? 'users' : 'user'} />
       <div class="grow">
-        ${name}<div class="muted small">${role === 'none' ? 'The removal did not finish' : origin}</div>
+        ${name}<div class="muted small">${origin}</div>
       </div>
-      ${editable && role !== 'none'
+      ${editable
         ? html`
           <${AccessSelect} aria-label="Access of ${name}" value=${role}
             onChange=${(event) => onChange(grantee, event.target.value)} />`
@@ -91,7 +76,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
     setState({ busy: true });
     try {
       const result = await post(role ? '/api/shares/add' : '/api/shares/remove', { path, grantee, role });
-      setState({ notes: warnings(grantee, !role, result) });
+      setState({ notes: warnings(result) });
       return true;
     } catch (failure) {
       if (role && failure.status === 400 && grantee.startsWith('user:')) {
@@ -113,9 +98,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
         removable=${!inherited && (can?.share || share.grantor === session.get().user)} />`;
     return html`<ul class="members" aria-label="Shares">${shares.map((share) => member(share))}</ul>`;
   }
-  const reason = type === 'directory'
-    ? 'You may not share this folder with other users or groups.'
-    : 'To share a file with users or groups, share the folder that contains it.';
+  const reason = `You may not share this ${type === 'directory' ? 'folder' : 'file'} with other users or groups.`;
   return html`
     <section class="stack">
       <h3>Users and groups</h3>
