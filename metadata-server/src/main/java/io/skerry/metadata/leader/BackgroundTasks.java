@@ -257,6 +257,8 @@ public final class BackgroundTasks {
   public void startGroups(PerGroup<SessionLeases> leases, FeedRetention retention) {
     groups.addInitializer(replica -> startGroup(replica, leases.of(replica), retention));
     groups.addDataGroupInitializer(this::startNamespacePurge);
+    ExportMonitor exports = new ExportMonitor(groups, rootCache, clock);
+    runner.every(new TaskSchedule(SECOND, exports::isDue), "S3 exports", exports::step);
     groups.addDataGroupInitializer(this::startRelocation);
     groups.addDataGroupInitializer(replica ->
         runner.every(

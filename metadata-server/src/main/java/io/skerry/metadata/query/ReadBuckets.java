@@ -1,9 +1,10 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.model.object.BucketName;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BucketNamespace;
@@ -25,8 +26,11 @@ public record ReadBuckets(int namespace) {
 
   /// A directory, or a symbolic link whose target has no `.` or `..` component.
   ///
-  /// @param path the directory that holds the objects, starting with its namespace
-  public record Bucket(Name name, Inode inode, List<Name> path) {}
+  /// @param path the directory that holds the objects, starting with its namespace. For a link,
+  ///   this is its text
+  /// @param export empty for a directory, and for a link from before the upgrade that added them
+  public record Bucket(
+      Name name, Inode inode, List<Name> path, Optional<BucketName.Export> export) {}
 
   /// @param last the last entry that was examined; empty on the last page
   public record Page(List<Bucket> buckets, Optional<Name> last) {}
@@ -70,24 +74,25 @@ public record ReadBuckets(int namespace) {
         Arrays.stream(absolute.split("/", -1)).filter(it -> !it.isEmpty()).toList();
     return parts.isEmpty() || parts.stream().anyMatch(it -> Name.validate(it).isPresent())
         ? Optional.empty()
-        : Optional.of(new Bucket(entry.name(), inode, parts.stream().map(Name::new).toList()));
+        : Optional.of(
+            new Bucket(
+                entry.name(), inode, parts.stream().map(Name::new).toList(), export(state, entry)));
   }
 
-  /// Returns the CORS rules of a directory. Any user can point a bucket at any path, so the result
-  /// is empty for every failure and does not reveal whether the path exists.
-  public static byte[] cors(StateReader state, int namespace, List<Name> path) {
-    try {
-      FileTarget target = new FileTarget(namespace, InodeId.ROOT, path, /* follow= */ true);
-      if (!new Lookup(Caller.SERVICE, target).execute(state).isDirectory()) {
-        return new byte[0];
-      }
-      Optional<String> name = Optional.of(BucketNamespace.CORS_ATTRIBUTE);
-      return new ReadExtendedAttributes(Caller.SERVICE, target, name)
-          .execute(state)
-          .getFirst()
-          .value();
-    } catch (RejectedException e) {
-      return new byte[0];
-    }
+  private static Optional<BucketName.Export> export(StateReader state, Dentry entry) {
+    return entry.type() == FileType.DIRECTORY
+        ? Optional.empty()
+        : state
+            .get(BucketName.key(entry.namespace(), entry.name()))
+            .map(BucketName::export)
+            .filter(it -> it.link() == entry.child().value());
+  }
+
+  /// Returns the CORS rules of a bucket's directory; empty if it has none.
+  public static byte[] cors(StateReader state, int namespace, InodeId directory) {
+    return HistoryView.of(state)
+        .get(ExtendedAttribute.key(namespace, directory, BucketNamespace.CORS_ATTRIBUTE))
+        .map(ExtendedAttribute::value)
+        .orElse(new byte[0]);
   }
 }

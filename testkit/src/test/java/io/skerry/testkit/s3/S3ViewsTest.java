@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.admin.NamespaceSpec;
@@ -24,6 +25,7 @@ import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -206,6 +208,27 @@ class S3ViewsTest {
 
     assertTrue(s3.listBuckets().buckets().stream().anyMatch(it -> it.name().equals(bucket)));
     assertError("NoSuchBucket", () -> s3.listObjectsV2(it -> it.bucket(broken)));
+  }
+
+  @Test
+  void anExportFollowsItsDirectoryAndServesNoOther() throws IOException {
+    put(s3, "sub/one", "one");
+    BucketExports exports = new BucketExports(alice);
+    String name = exports.export(root + "/sub", TestGateway.uniqueName()).name();
+
+    files.rename(root + "/sub", root + "/moved", false);
+    put(s3, "sub/other", "other");
+    assertEquals("one", s3.listObjectsV2(it -> it.bucket(name)).contents().getFirst().key());
+    assertEquals(
+        Optional.of(root + "/moved"), files.stat("/s3/" + name, LinkPolicy.NO_FOLLOW).linkTarget());
+
+    files.delete(root + "/moved/one");
+    files.removeDirectory(root + "/moved");
+    files.rename(root + "/sub", root + "/moved", false);
+    assertError("NoSuchBucket", () -> s3.listObjectsV2(it -> it.bucket(name)));
+    assertThrows(SkerryException.class, () -> Scopes.of(files, "/s3/" + name, true));
+    exports.export(root + "/moved", name);
+    assertEquals("other", s3.listObjectsV2(it -> it.bucket(name)).contents().getFirst().key());
   }
 
   @Test

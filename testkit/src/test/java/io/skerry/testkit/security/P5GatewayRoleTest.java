@@ -264,6 +264,9 @@ class P5GatewayRoleTest {
     files
         .attributes()
         .set("/s3/role-file", Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
+    try (Skerry bob = cluster.connect("bob")) {
+      bob.files().createSymbolicLink("/s3/role-foreign", "/demo/role-exported");
+    }
     Map<String, String> links =
         Map.of(
             "link",
@@ -288,6 +291,7 @@ class P5GatewayRoleTest {
     }
     assertEquals(
         List.of(
+            "role-foreign /demo/role-exported bob",
             "role-link /demo/role-exported alice <rules/>",
             "role-missing /nowhere/x alice",
             "role-own /s3/role-own alice",

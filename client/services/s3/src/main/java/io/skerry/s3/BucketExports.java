@@ -8,11 +8,13 @@ import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.Scopes;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ShellCommand;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Publishes existing directories as buckets, with a user's own permissions. An export is a
 /// symbolic link in the root of [Gateway#NAMESPACE]. It grants no access: each request is checked
-/// against the directory. Thread-safe.
+/// against the directory, which it follows when that is moved. Thread-safe.
 public final class BucketExports {
   private static final String ROOT = "/" + Gateway.NAMESPACE;
 
@@ -26,10 +28,11 @@ public final class BucketExports {
     this.files = skerry.files();
   }
 
-  /// Makes a directory a bucket. Succeeds if it already is one under this name.
+  /// Makes a directory a bucket. Succeeds if it already is one under this name. Replaces the
+  /// caller's export of a directory that is gone.
   ///
   /// @throws SkerryException INVALID_ARGUMENT for a name that S3 does not allow; NOT_A_DIRECTORY;
-  ///   ALREADY_EXISTS if another directory has the name
+  ///   ALREADY_EXISTS if another directory has the name, or another user had it
   public Gateway.Entry export(String directory, String bucket) throws SkerryException {
     String link = link(bucket);
     String target = files.realPath(directory);
@@ -45,25 +48,33 @@ public final class BucketExports {
     if (!files.exists(ROOT)) {
       skerry.cluster().credentials().prepareBuckets();
     }
+    Optional<Gateway.Entry> existing = resolve(link);
+    if (existing.filter(it -> !it.dangling() && it.directory().equals(target)).isPresent()) {
+      return existing.get();
+    }
     try {
-      return entry(files.createSymbolicLink(link, target));
+      if (existing.filter(Gateway.Entry::dangling).isPresent()) {
+        files.delete(link);
+      }
+      FileStatus created = files.createSymbolicLink(link, target);
+      return resolve(link).orElse(entry(created));
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS
+          && (existing.isEmpty() || e.errorCode() != ErrorCode.NOT_PERMITTED)) {
         throw e;
       }
-      Gateway.Entry existing = entry(files.stat(link));
-      if (existing.directory().equals(target)) {
-        return existing;
-      }
+      String holder = existing.map(it -> "user " + it.owner() + " has").orElse("another user had");
       throw SkerryException.of(
-          ErrorCode.ALREADY_EXISTS,
-          bucket,
-          "user " + existing.owner() + " has a bucket with this name; choose another",
-          e);
+          ErrorCode.ALREADY_EXISTS, bucket, holder + " a bucket with this name; choose another", e);
     }
   }
 
-  /// Removes an export and keeps its files. Only its owner or an administrator may.
+  private Optional<Gateway.Entry> resolve(String link) throws SkerryException {
+    return files.extension(Gateway.Resolver.class).resolve(link);
+  }
+
+  /// Removes an export and keeps its files. Only its owner or an administrator may. The name stays
+  /// with the owner.
   ///
   /// @return the former bucket
   /// @throws SkerryException NOT_FOUND; IS_A_DIRECTORY if the bucket was created through S3
@@ -72,7 +83,7 @@ public final class BucketExports {
     if (!files.exists(link)) {
       throw SkerryException.of(ErrorCode.NOT_FOUND, bucket, "no such bucket");
     }
-    Gateway.Entry entry = entry(files.stat(link));
+    Gateway.Entry entry = resolve(link).orElse(entry(files.stat(link)));
     if (!entry.exported()) {
       throw SkerryException.of(
           ErrorCode.IS_A_DIRECTORY,
@@ -89,10 +100,15 @@ public final class BucketExports {
     if (!files.exists(ROOT)) {
       return List.of();
     }
-    return files.list(ROOT).toList().stream()
-        .filter(it -> (it.isDirectory() || it.isSymbolicLink()) && BucketNames.isValid(it.name()))
-        .map(BucketExports::entry)
-        .toList();
+    List<Gateway.Entry> buckets = new ArrayList<>();
+    for (FileStatus it : files.list(ROOT)) {
+      if (it.isDirectory() && BucketNames.isValid(it.name())) {
+        buckets.add(entry(it));
+      } else if (it.isSymbolicLink() && BucketNames.isValid(it.name())) {
+        buckets.add(resolve(it.path()).orElse(entry(it)));
+      }
+    }
+    return List.copyOf(buckets);
   }
 
   private static String link(String bucket) throws SkerryException {

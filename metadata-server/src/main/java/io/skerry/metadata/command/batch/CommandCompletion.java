@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
+import io.skerry.metadata.rules.object.BucketNames;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.metadata.rules.version.VersionedDirectories;
@@ -20,8 +21,8 @@ final class CommandCompletion {
   private CommandCompletion() {}
 
   /// Updates back references, creates the version that a write calls for, captures history, queues
-  /// data under old keys for re-encryption, records IDs and revocations, then deletes unreferenced
-  /// chunks and ACLs.
+  /// data under old keys for re-encryption, records IDs, bucket names and revocations, then deletes
+  /// unreferenced chunks and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
@@ -34,6 +35,7 @@ final class CommandCompletion {
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
     ReencryptionQueue.track(overlay);
     Mentions.track(overlay);
+    BucketNames.track(overlay, before, entries.removed(), entries.added(), caller);
     RevocationRecorder.apply(overlay, caller, !(command instanceof RevokeCredential));
     overlay.runDeferred();
     if (command instanceof DelegatedCommand delegated) {

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
+import io.skerry.metadata.rules.object.BucketNames;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -77,6 +78,11 @@ final class SequenceExecution {
       overlay = new Overlay(changes);
       outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay, caller);
       work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
+    }
+    Optional<Outcome> refusal = BucketNames.refusal(overlay, changes, caller);
+    if (refusal.isPresent()) {
+      overlay = new Overlay(changes);
+      outcome = refusal.get();
     }
     DentryChanges entries = CommandCompletion.apply(overlay, changes, caller, command);
     work += 2 * WORK_PER_WRITE * overlay.changed(Table.HISTORY).size();

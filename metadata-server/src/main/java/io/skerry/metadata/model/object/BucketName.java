@@ -12,8 +12,8 @@ public record BucketName(int namespace, Name name, int uid, Export export) imple
   /// A symbolic link that has or had the name.
   ///
   /// @param link the link's inode number; 0 if the bucket is not an export
-  /// @param privileged whether the link may be bound to a directory that its owner cannot read
-  /// @param namespace that of the directory; 0 until the link is bound
+  /// @param privileged whether the link may be bound to a directory that its owner cannot reach
+  /// @param namespace that of the directory; 0 until the link is bound, and -1 if there is none
   /// @param directory the directory's inode number
   public record Export(long link, boolean privileged, int namespace, long directory) {
     public static final Export NONE = new Export(0, false, 0, 0);

@@ -80,6 +80,7 @@ public final class ObjectHandlers implements BindableService {
   private final KeyRing keys;
   private final InlineRecovery inline;
   private final FileCalls files;
+  private final BucketCalls buckets;
   private final ReadCalls reads;
   private final ContentCalls content;
   private final StagingCalls staging;
@@ -91,6 +92,7 @@ public final class ObjectHandlers implements BindableService {
     this.keys = shared.keys();
     this.inline = shared.inline();
     this.files = new FileCalls(shared);
+    this.buckets = new BucketCalls(shared);
     this.reads = new ReadCalls(shared);
     this.content = new ContentCalls(shared);
     this.staging = new StagingCalls(shared, content);
@@ -99,6 +101,7 @@ public final class ObjectHandlers implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(ObjectServiceGrpc.getServiceDescriptor())
+        .unary(ObjectServiceGrpc.getResolveBucketMethod(), buckets::find)
         .unary(ObjectServiceGrpc.getHeadObjectMethod(), this::head)
         .unary(ObjectServiceGrpc.getListObjectsMethod(), this::list)
         .async(ObjectServiceGrpc.getStageObjectMethod(), this::stage)

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
     header = "Make an existing directory a bucket.",
     description =
         "Gives nobody new access: each S3 request has the permissions of its key's user. All users"
-            + " can see the bucket's name and path. Export the directory again after moving it.",
+            + " can see the bucket's name and path. The bucket follows the directory when that is"
+            + " moved.",
     footer = {"  skerry s3 export /data/team team"})
 final class S3Export extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")

@@ -31,7 +31,8 @@ final class S3List extends Subcommand {
         terminal().note("no buckets");
       } else {
         Table table = new Table("BUCKET", "DIRECTORY", "CREATED BY");
-        buckets.forEach(it -> table.row(it.name(), it.directory(), it.owner()));
+        buckets.forEach(it ->
+            table.row(it.name(), it.directory() + (it.dangling() ? " (gone)" : ""), it.owner()));
         table.print(terminal());
       }
       return ExitCode.DONE;

@@ -15,7 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "unexport",
     header = "Remove an exported bucket and keep its files.",
-    description = "Only the user who exported it, or an administrator, can remove it.",
+    description =
+        "Only the user who exported it, or an administrator, can remove it. The name stays with"
+            + " that user.",
     footer = {"  skerry s3 unexport team"})
 final class S3Unexport extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
@@ -33,7 +35,6 @@ final class S3Unexport extends Subcommand {
       } else {
         printLine("removed s3://" + entry.name() + "; its files remain in " + entry.directory());
       }
-      terminal().note("any user can now take this name and receive what clients still write to it");
       return ExitCode.DONE;
     }
   }

@@ -823,6 +823,10 @@ final class RemoteFileSystem implements FileSystem {
     if (type == LinkedInodes.class) {
       return type.cast(new RemoteLinkedInodes(calls));
     }
+    if (type == Gateway.Resolver.class) {
+      Gateway.Resolver resolver = path -> RemoteGateway.resolve(calls, path);
+      return type.cast(resolver);
+    }
     if (type == Gateway.class) {
       return type.cast(new RemoteGateway(calls, gateway.get()));
     }

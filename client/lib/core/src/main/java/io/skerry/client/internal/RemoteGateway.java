@@ -19,6 +19,7 @@ import io.skerry.proto.rpc.IssueTemporaryKeyReply;
 import io.skerry.proto.rpc.IssueTemporaryKeyRequest;
 import io.skerry.proto.rpc.ListBucketsReply;
 import io.skerry.proto.rpc.ListBucketsRequest;
+import io.skerry.proto.rpc.ObjectServiceGrpc;
 import io.skerry.proto.rpc.RegisterGatewayRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TemporaryKey;
@@ -189,12 +190,22 @@ final class RemoteGateway implements Gateway {
     }
   }
 
+  /// Implements [Resolver].
+  public static Optional<Entry> resolve(MetadataCalls calls, String path) throws SkerryException {
+    var request = BucketRequest.newBuilder().setName(path.substring(path.lastIndexOf('/') + 1));
+    FindBucketReply reply =
+        calls.queryGroup(NAMESPACE, ObjectServiceGrpc.getResolveBucketMethod(), request.build());
+    return reply.hasBucket() ? Optional.of(entry(reply.getBucket())) : Optional.empty();
+  }
+
   private static Entry entry(BucketInfo bucket) {
     return new Entry(
         bucket.getName(),
         bucket.getDirectory(),
         bucket.getExported(),
         bucket.getOwner(),
-        Instant.ofEpochMilli(bucket.getCreatedAtMillis()));
+        Instant.ofEpochMilli(bucket.getCreatedAtMillis()),
+        bucket.getInode(),
+        bucket.getDangling());
   }
 }

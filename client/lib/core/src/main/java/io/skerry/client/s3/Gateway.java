@@ -114,5 +114,26 @@ public interface Gateway {
   /// @param directory the absolute path of the directory that holds the objects
   /// @param exported whether the entry is a symbolic link to `directory`
   /// @param owner user name
-  record Entry(String name, String directory, boolean exported, String owner, Instant created) {}
+  /// @param inode that of the directory; 0 if it is not known
+  /// @param dangling whether an export serves nothing, because its directory was deleted or is out
+  ///   of its owner's reach
+  record Entry(
+      String name,
+      String directory,
+      boolean exported,
+      String owner,
+      Instant created,
+      long inode,
+      boolean dangling) {
+    /// Creates the entry of a bucket whose directory is known only by its path.
+    public Entry(String name, String directory, boolean exported, String owner, Instant created) {
+      this(name, directory, exported, owner, created, 0, false);
+    }
+  }
+
+  /// Finds buckets with a user's own identity. Obtained from `FileSystem.extension`. Thread-safe.
+  interface Resolver {
+    /// Returns the bucket with a path in [#NAMESPACE], and binds a new export to its directory.
+    Optional<Entry> resolve(String path) throws SkerryException;
+  }
 }

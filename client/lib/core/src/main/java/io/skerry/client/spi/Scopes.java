@@ -6,14 +6,12 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.s3.Bucket;
+import io.skerry.client.s3.Gateway;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
-import io.skerry.proto.types.Name;
 import io.skerry.proto.types.TokenScope;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 
 /// Computes the scope of a new credential.
@@ -37,15 +35,17 @@ public final class Scopes {
     if (parsed.isClusterRoot()) {
       return new TokenScope(readOnly, "");
     }
-    // An exported bucket links to another namespace, where servers do not follow. Any user can
-    // create such a link, so one that would remove the limit is not followed either.
+    // An exported bucket links to another namespace, where servers do not follow.
     boolean bucket = parsed.namespace().equals(BucketNamespace.NAME) && parsed.names().size() == 1;
     String target =
-        files
-            .stat(path, LinkPolicy.NO_FOLLOW)
-            .linkTarget()
-            .filter(it -> bucket && isBelowRoot(it))
-            .orElse(path);
+        bucket && files.stat(path, LinkPolicy.NO_FOLLOW).isSymbolicLink()
+            ? files
+                .extension(Gateway.Resolver.class)
+                .resolve("/" + BucketNamespace.NAME + "/" + parsed.names().get(0))
+                .filter(it -> !it.dangling())
+                .orElseThrow(() -> SkerryException.of(ErrorCode.NOT_A_DIRECTORY, path))
+                .directory()
+            : path;
     FileStatus status = files.stat(target);
     if (status.type() != FileType.DIRECTORY) {
       throw new SkerryException(ErrorCode.NOT_A_DIRECTORY, path, path + ": Not a directory");
@@ -59,13 +59,6 @@ public final class Scopes {
 
   private static String abbreviate(String path) {
     return path.replaceFirst("(?s)^.{4,}(.{500})$", "...$1");
-  }
-
-  private static boolean isBelowRoot(String target) {
-    List<String> names = Arrays.stream(target.split("/", -1)).filter(it -> !it.isEmpty()).toList();
-    return target.startsWith("/")
-        && !names.isEmpty()
-        && names.stream().allMatch(it -> Name.validate(it).isEmpty());
   }
 
   /// Keeps a directory from being deleted with its last S3 object, if the caller may change it. A

@@ -79,7 +79,8 @@ final class BucketOperations {
   /// Checks that the bucket's directory exists and that the caller may search it.
   static void requireUsable(Call call, Gateway.Entry entry) throws IOException {
     try {
-      if (!call.files().access(entry.directory(), SEARCH_PERMISSION).isDirectory()) {
+      if (entry.dangling()
+          || !call.files().access(Call.directory(entry), SEARCH_PERMISSION).isDirectory()) {
         throw Failures.noSuchBucket();
       }
     } catch (SkerryException e) {
@@ -126,7 +127,8 @@ final class BucketOperations {
           .find(name)
           .filter(it -> it.owner().equals(call.caller().user()))
           .isEmpty()) {
-        throw S3Error.BUCKET_ALREADY_EXISTS.because("Another user has a bucket with this name.");
+        throw S3Error.BUCKET_ALREADY_EXISTS.because(
+            "Another user has or had a bucket with this name.");
       }
       if (!location.isEmpty()) { // Amazon S3 reports success in its default region
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.because("You already have this bucket.");
@@ -151,7 +153,7 @@ final class BucketOperations {
     Gateway.Entry entry = call.entry();
     requireUsable(call, entry);
     try {
-      String region = BucketSettings.read(call, entry.directory(), LOCATION_ATTRIBUTE);
+      String region = BucketSettings.read(call, Call.directory(entry), LOCATION_ATTRIBUTE);
       return region.matches(REGION) && !region.equals(DEFAULT_REGION) ? region : "";
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
@@ -162,7 +164,7 @@ final class BucketOperations {
   }
 
   static void delete(Call call) throws IOException {
-    Gateway.Entry entry = call.entry();
+    Gateway.Entry entry = call.entryOrDangling();
     if (entry.exported()) {
       call.files().delete(call.buckets().path(entry.name()));
     } else if (call.bucket(entry).listVersions("", "", "", "", 1).entries().isEmpty()) {

@@ -19,7 +19,7 @@ final class BucketSettings {
   private BucketSettings() {}
 
   static void getTags(Call call) throws IOException {
-    Tags tags = Tags.ofStored(read(call, call.entry().directory(), TAGS_ATTRIBUTE));
+    Tags tags = Tags.ofStored(read(call, Call.directory(call.entry()), TAGS_ATTRIBUTE));
     if (tags.count() == 0) {
       throw S3Error.NO_SUCH_TAG_SET.because("The bucket has no tags.");
     }
@@ -29,20 +29,20 @@ final class BucketSettings {
   static void putTags(Call call, XmlElement document) throws IOException {
     write(
         call,
-        call.entry().directory(),
+        Call.directory(call.entry()),
         TAGS_ATTRIBUTE,
         Tags.ofXml(document, Tags.MAX_PER_BUCKET).stored());
     call.exchange().send(204);
   }
 
   static void deleteTags(Call call) throws IOException {
-    write(call, call.entry().directory(), TAGS_ATTRIBUTE, "");
+    write(call, Call.directory(call.entry()), TAGS_ATTRIBUTE, "");
     call.exchange().send(204);
   }
 
   static void getCors(Call call) throws IOException {
     CorsRules rules =
-        CorsRules.ofStored(read(call, call.entry().directory(), Gateway.CORS_ATTRIBUTE));
+        CorsRules.ofStored(read(call, Call.directory(call.entry()), Gateway.CORS_ATTRIBUTE));
     if (rules.rules().isEmpty()) {
       throw S3Error.NO_SUCH_CORS_CONFIGURATION.because("The bucket has no CORS rules.");
     }
@@ -52,14 +52,14 @@ final class BucketSettings {
   static void putCors(Call call, XmlElement document) throws IOException {
     write(
         call,
-        call.entry().directory(),
+        Call.directory(call.entry()),
         Gateway.CORS_ATTRIBUTE,
         CorsRules.ofXml(document).toXml().finish());
     call.exchange().send(200);
   }
 
   static void deleteCors(Call call) throws IOException {
-    write(call, call.entry().directory(), Gateway.CORS_ATTRIBUTE, "");
+    write(call, Call.directory(call.entry()), Gateway.CORS_ATTRIBUTE, "");
     call.exchange().send(204);
   }
 

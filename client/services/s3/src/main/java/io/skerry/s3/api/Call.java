@@ -3,6 +3,7 @@ package io.skerry.s3.api;
 import io.skerry.client.FileSystem;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.s3.auth.KeyCache.Caller;
 import io.skerry.s3.payload.Payload;
 import io.skerry.s3.wire.Exchange;
@@ -36,6 +37,19 @@ record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets
 
   /// Looks up a bucket, which must belong to the user in `ownerHeader` if that is present.
   Gateway.Entry entry(String name, String ownerHeader) throws IOException {
+    Gateway.Entry entry = entryOrDangling(name, ownerHeader);
+    if (entry.dangling()) {
+      throw Failures.noSuchBucket();
+    }
+    return entry;
+  }
+
+  /// Like [#entry()], but also finds an export that serves nothing.
+  Gateway.Entry entryOrDangling() throws IOException {
+    return entryOrDangling(request.bucket(), OWNER_HEADER);
+  }
+
+  private Gateway.Entry entryOrDangling(String name, String ownerHeader) throws IOException {
     Gateway.Entry entry = buckets.find(name).orElseThrow(Failures::noSuchBucket);
     String owner = request.header(ownerHeader);
     if (!owner.isEmpty() && !owner.equals(entry.owner())) {
@@ -54,7 +68,16 @@ record Call(S3Request request, Exchange exchange, Caller caller, Buckets buckets
   }
 
   Bucket bucket(Gateway.Entry entry) throws IOException {
-    return files().extension(Bucket.Source.class).at(entry.directory());
+    return files().extension(Bucket.Source.class).at(directory(entry));
+  }
+
+  /// Returns the path of a bucket's directory. That of an export fails if another directory has
+  /// taken it since the lookup.
+  static String directory(Gateway.Entry entry) throws IOException {
+    boolean namespaceRoot = entry.directory().lastIndexOf('/') == 0;
+    return entry.exported() && entry.inode() != 0 && !namespaceRoot
+        ? PinnedPath.of(entry.directory(), entry.inode())
+        : entry.directory();
   }
 
   Payload payload() throws S3Exception {
