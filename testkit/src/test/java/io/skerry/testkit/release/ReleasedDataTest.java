@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.VersionStatus;
@@ -83,6 +85,7 @@ final class ReleasedDataTest {
         assertFolder(sample, alice.files());
         assertOfflineReplica(sample, alice);
         assertMirror(sample, alice.files(), partner.files());
+        assertUnusedId(admin);
       }
       running.restoreBackup();
       try (Skerry admin = running.connect("a", "admin");
@@ -99,6 +102,14 @@ final class ReleasedDataTest {
         }
       }
     }
+  }
+
+  /// The format of the release has no index of the IDs that files mention.
+  private static void assertUnusedId(Skerry admin) throws IOException {
+    int next = admin.cluster().createUser("newer", 0, List.of()).uid() + 1;
+    Optional<String> owner = Optional.of(Integer.toString(next));
+    admin.files().setOwner("/demo/last", owner, Optional.empty(), LinkPolicy.NO_FOLLOW);
+    assertNotEquals(next, admin.cluster().createUser("newest", 0, List.of()).uid());
   }
 
   private static void assertContent(FileSystem files, String path, String label, int size)

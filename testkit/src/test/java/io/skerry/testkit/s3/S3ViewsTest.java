@@ -232,6 +232,28 @@ class S3ViewsTest {
   }
 
   @Test
+  void aFreedNameStaysWithItsOwner(LocalCluster cluster) throws IOException {
+    s3.deleteBucket(it -> it.bucket(bucket));
+    String own = "/s3/" + TestGateway.uniqueName();
+
+    try (Skerry bob = cluster.connect("bob");
+        S3Client bobs = gateway.client(gateway.newKey("bob"))) {
+      assertError("BucketAlreadyExists", () -> bobs.createBucket(it -> it.bucket(bucket)));
+      bob.files().createDirectory(own, 0777);
+      List<Executable> attempts =
+          List.of(
+              () -> new BucketExports(bob).export(own, bucket),
+              () -> bob.files().rename(own, root, false),
+              () -> Contents.write(bob.files(), root, new byte[1]));
+      for (Executable attempt : attempts) {
+        assertEquals(
+            ErrorCode.ALREADY_EXISTS, assertThrows(SkerryException.class, attempt).errorCode());
+      }
+    }
+    s3.createBucket(it -> it.bucket(bucket));
+  }
+
+  @Test
   void anExportOutlastsTheObjectsInIt() throws IOException {
     put(s3, "sub/one", "one");
     String exported =

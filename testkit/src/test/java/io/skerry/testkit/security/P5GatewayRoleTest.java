@@ -257,13 +257,10 @@ class P5GatewayRoleTest {
     byte[] rules = "<rules/>".getBytes(StandardCharsets.UTF_8);
     files.createDirectory("/s3/role-own", 0700);
     files.createDirectory("/demo/role-exported", 0700);
-    files
-        .attributes()
-        .set("/demo/role-exported", Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
     Contents.write(files, "/s3/role-file", new byte[1]);
-    files
-        .attributes()
-        .set("/s3/role-file", Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
+    for (String path : List.of("/demo/role-exported", "/s3/role-file")) {
+      files.attributes().set(path, Gateway.CORS_ATTRIBUTE, rules, FileAttributes.SetMode.ANY);
+    }
     try (Skerry bob = cluster.connect("bob")) {
       bob.files().createSymbolicLink("/s3/role-foreign", "/demo/role-exported");
     }

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
+import io.skerry.metadata.rules.object.BucketNames;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -96,6 +97,11 @@ record RequestDeduplicator(
       Overlay discarded = overlay;
       overlay = new Overlay(batch);
       outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay, caller);
+    }
+    Optional<Outcome> refusal = BucketNames.refusal(overlay, batch, caller);
+    if (refusal.isPresent()) {
+      overlay = new Overlay(batch);
+      outcome = refusal.get();
     }
     boolean retry = outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.RETRY;
     if (retry && overlay.size() == 0) {
