@@ -341,6 +341,18 @@ class P5SharingTest {
   }
 
   @Test
+  void openFileTakesNoWritesOnceItIsPrivate() throws IOException {
+    share(team, WRITER);
+    FileWriter open = bob.create(team + "/plan", CreateOptions.defaults().appending());
+    open.write(new byte[1]);
+
+    alice.setMode(team + "/plan", 0600);
+
+    denied(open::close);
+    assertEquals(team + "/plan", read(alice, team + "/plan"));
+  }
+
+  @Test
   void restrictedFilesStayRestricted() throws IOException {
     share(team, READER);
     write(alice, team + "/diary", 0644);
@@ -539,6 +551,26 @@ class P5SharingTest {
     alice.shares().add(root + "/inbox", "user:admin", READER, _ -> {});
     alice.rename(team, root + "/inbox/team", false);
     edit(bob, root + "/inbox/team/9/9");
+
+    // Bob may restrict and move a large tree, unless it holds somebody else's file.
+    String own = root + "/inbox/team/own";
+    bob.createDirectory(own, 0755);
+    for (int i = 0; i < 60; i++) {
+      bob.cloneTree(root + "/inbox/team/0", own + "/" + i, false);
+    }
+    bob.setMode(own, 0700);
+    bob.setMode(own, 0755);
+    write(alice, own + "/0/theirs", 0644);
+    assertEquals(
+        ErrorCode.NOT_PERMITTED,
+        assertThrows(SkerryException.class, () -> bob.setMode(own, 0700)).errorCode());
+    alice.createDirectory(root + "/other", 0755);
+    admin.shares().add(root + "/other", "user:bob", WRITER, _ -> {});
+    Executable move = () -> bob.rename(own, root + "/other/own", false);
+    assertEquals(ErrorCode.CROSS_NAMESPACE, assertThrows(SkerryException.class, move).errorCode());
+    alice.delete(own + "/0/theirs");
+    bob.rename(own, root + "/other/own", false);
+    cli.succeed("share", "remove", root + "/other", "user:bob");
     cli.succeed("--as", "admin", "group", "delete", "--yes", namespace);
     assertEquals(
         List.of("user:bob"), bob.shares().list(root).stream().map(ShareStatus::grantee).toList());

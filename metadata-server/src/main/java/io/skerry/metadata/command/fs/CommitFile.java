@@ -140,6 +140,11 @@ public record CommitFile(
           ErrorCode.PERMISSION_DENIED,
           "the session has not opened the file for writing, or the file's owner has changed since");
     }
+    // An open file survives the loss of write permission, as in POSIX, but not that of all access.
+    if (!Permissions.isOwnerOrSuperuser(caller, file)
+        && !Permissions.grants(state, caller, file, Permissions.READ)) {
+      Permissions.require(state, caller, file, Permissions.WRITE);
+    }
   }
 
   /// Validates the new chunks and returns their extents, sorted by offset.

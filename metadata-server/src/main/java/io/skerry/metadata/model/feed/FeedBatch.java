@@ -112,6 +112,16 @@ public record FeedBatch(
     return last - events.size() + 1;
   }
 
+  /// Returns whether a location is in a directory or its descendants.
+  public boolean isBelow(Location location, InodeId directory) {
+    for (int i = location.directory(); i >= 0; i = directories.get(i).parentIndex()) {
+      if (directories.get(i).inode().equals(directory)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns the approximate on-disk size of the row.
   public long bytes() {
     long bytes = FIXED_FIELD_BYTES * (1L + directories.size() + events.size());

@@ -21,6 +21,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TreeSurvey;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
@@ -54,6 +55,7 @@ public final class RequestResolver {
   private final RootGroupCache rootCache;
   private final ImportedNamespaces importedNamespaces;
   private final NamespaceLoad load;
+  private final TreeSurvey.Source surveys = new BackgroundSurveys(this::replicaOfNamespace);
   private final LongPredicate withdrawn = this::isShareWithdrawn;
 
   private final AccountNames names =
@@ -84,11 +86,6 @@ public final class RequestResolver {
   ///
   /// @param path the requested path below the root, for error messages; empty if unknown
   public record Location(Namespace namespace, GroupReplica replica, List<String> path) {
-    /// Returns the caller with its grants. The local replica may lag, so they only say whether path
-    /// resolution has to look for shares.
-    public Caller admit(Caller caller) {
-      return replica.readApplied(view -> caller.in(EventLoopStat.restrict(view), namespace));
-    }
 
     /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
     ///   namespace or in one of its shared directories. Path resolution checks which one.
@@ -194,8 +191,18 @@ public final class RequestResolver {
 
   /// Returns the effective caller with its shares in a namespace.
   public Caller caller(Location location) {
-    Caller caller = caller();
-    return caller.superuser() ? caller : location.admit(caller);
+    return admit(caller(), location);
+  }
+
+  /// Returns a caller with its grants. The local replica may lag, so they only say whether path
+  /// resolution has to look for shares.
+  public Caller admit(Caller caller, Location location) {
+    return caller.superuser()
+        ? caller
+        : location
+            .replica()
+            .readApplied(
+                view -> caller.in(EventLoopStat.restrict(view), location.namespace(), surveys));
   }
 
   /// Returns whether the caller's credential, if any, covers a namespace.
@@ -402,6 +409,15 @@ public final class RequestResolver {
       throw RpcException.retry("namespace \"" + name + "\" is not ready yet");
     }
     return location;
+  }
+
+  private GroupReplica replicaOfNamespace(int id) {
+    return replica(
+        snapshot().namespaces().stream()
+            .filter(it -> it.id() == id)
+            .findFirst()
+            .orElseThrow()
+            .group());
   }
 
   /// Returns the local replica of a group. Fails with `RETRY` if the group is new and not open yet.

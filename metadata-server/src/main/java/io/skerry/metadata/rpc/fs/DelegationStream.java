@@ -184,7 +184,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
             .filter(it -> it.id() == lease.namespace().id())
             .orElseThrow(RpcException::namespaceDeleted);
     var location = new RequestResolver.Location(current, lease.replica(), List.of());
-    caller = location.admit(caller);
+    caller = resolver.admit(caller, location);
     location.requireRoleOrShare(caller, NamespaceRole.READER);
     if (!caller.grants().equals(authorizedGrants)) {
       throw RpcException.retry("the user's shares have changed");

@@ -161,7 +161,7 @@ public record TreeDeleteCheck(
           continue;
         }
         FeedBatch.Subject subject = change.subject();
-        boolean inside = isInTree(batch, change.location());
+        boolean inside = batch.isBelow(change.location(), tree);
         if (inside) {
           recheck(batch, change.location());
         }
@@ -189,17 +189,6 @@ public record TreeDeleteCheck(
       if (entry.isPresent()) {
         requireRemovable(directory.get(), entry.get());
       }
-    }
-
-    private boolean isInTree(FeedBatch batch, FeedBatch.Location location) {
-      for (int current = location.directory();
-          current >= 0;
-          current = batch.directories().get(current).parentIndex()) {
-        if (batch.directories().get(current).inode().equals(tree)) {
-          return true;
-        }
-      }
-      return false;
     }
 
     /// Fails the check, unless the directory has since left the tree.

@@ -190,6 +190,11 @@ public record Caller(
   ///
   /// @param state the namespace's metadata group
   public Caller in(StateReader state, Namespace namespace) {
+    return in(state, namespace, TreeSurvey.Source.NONE);
+  }
+
+  /// Like [#in(StateReader, Namespace)], for a caller whose commands may involve large trees.
+  public Caller in(StateReader state, Namespace namespace, TreeSurvey.Source surveys) {
     return new Caller(
         principal,
         uid,
@@ -197,7 +202,7 @@ public record Caller(
         groups,
         superuser,
         scope,
-        CallerGrants.of(state, this, namespace),
+        CallerGrants.of(state, this, namespace, surveys),
         names,
         withdrawn,
         link,

@@ -19,22 +19,30 @@ import java.util.Optional;
 ///   out where they apply
 /// @param legacy the caller's shares of format level 1, until they are converted
 /// @param scope inode ID of the directory to which the credential is limited; 0 for none
+/// @param surveys reads the large trees that the caller moves or restricts
 public record CallerGrants(
-    NamespaceRole userRole, NamespaceRole sharedRole, List<Share> legacy, long scope) {
+    NamespaceRole userRole,
+    NamespaceRole sharedRole,
+    List<Share> legacy,
+    long scope,
+    TreeSurvey.Source surveys) {
   /// For a caller without shares, whose role the RPC layer checks for the whole request.
   public static final CallerGrants CHECKED =
-      new CallerGrants(NamespaceRole.OWNER, NamespaceRole.NONE, List.of(), 0);
+      new CallerGrants(
+          NamespaceRole.OWNER, NamespaceRole.NONE, List.of(), 0, TreeSurvey.Source.NONE);
 
   /// For a confined caller outside its namespace.
   static final CallerGrants NONE =
-      new CallerGrants(NamespaceRole.NONE, NamespaceRole.NONE, List.of(), 0);
+      new CallerGrants(
+          NamespaceRole.NONE, NamespaceRole.NONE, List.of(), 0, TreeSurvey.Source.NONE);
 
   public CallerGrants {
     legacy = List.copyOf(legacy);
   }
 
   /// @param state the namespace's metadata group
-  static CallerGrants of(StateReader state, Caller caller, Namespace namespace) {
+  static CallerGrants of(
+      StateReader state, Caller caller, Namespace namespace, TreeSurvey.Source surveys) {
     if (caller.isConfined() && !caller.scope().covers(namespace.name())) {
       return NONE;
     }
@@ -58,7 +66,8 @@ public record CallerGrants(
             Permissions.userRole(caller, namespace),
             shared,
             legacy,
-            scope(state, caller, namespace));
+            scope(state, caller, namespace),
+            surveys);
   }
 
   private static NamespaceRole sharedRole(StateReader state, Caller caller, int namespace) {
@@ -110,6 +119,6 @@ public record CallerGrants(
   }
 
   CallerGrants unconfined() {
-    return new CallerGrants(userRole, sharedRole, legacy, 0);
+    return new CallerGrants(userRole, sharedRole, legacy, 0, surveys);
   }
 }

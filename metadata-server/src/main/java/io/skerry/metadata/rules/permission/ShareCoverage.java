@@ -53,7 +53,7 @@ public record ShareCoverage(List<Share> legacy, List<Share> shares, List<Integer
   }
 
   /// Returns an inode and its ancestors, bottom-up, also through the trash.
-  public static List<Inode> chain(StateReader state, int namespace, InodeId directory) {
+  private static List<Inode> chain(StateReader state, int namespace, InodeId directory) {
     return Stream.iterate(
             state.getForTraversal(Inode.key(namespace, directory)),
             Optional::isPresent,

@@ -8,6 +8,7 @@ import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.ShareCoverage;
+import io.skerry.metadata.rules.permission.TreeSurvey;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -134,17 +135,13 @@ public final class LockoutCheck {
   }
 
   /// Describes the entries of a tree whose owners would lose access.
-  private Optional<String> obstacle(Inode root, Access before, Access after) {
+  private Optional<String> obstacle(Inode root, Access before, Access after)
+      throws RejectedException {
     IntPredicate excluded = uid -> uid != caller.uid() && before.admits(uid) && !after.admits(uid);
     if (both(before, after).users().keySet().stream().noneMatch(excluded::test)) {
       return Optional.empty();
     }
-    List<Inode> entries = TreeSample.read(state, root, MovedTree.MAX_ENTRIES + 1);
-    if (entries.size() > MovedTree.MAX_ENTRIES) {
-      return Optional.of("more than " + MovedTree.MAX_ENTRIES + " entries");
-    }
-    return entries.stream()
-        .map(it -> it.ownership().uid())
+    return TreeSurvey.of(state, caller, root).owners().stream()
         .filter(excluded::test)
         .findFirst()
         .map(uid -> "files of " + caller.names().user(uid));

@@ -8,19 +8,16 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.permission.TreeSurvey;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
-import java.util.List;
-import java.util.stream.Stream;
 
 /// The rules for giving a file or tree a name in another directory. Shares apply by location, so
 /// nothing below the entry changes.
 public record MovedTree(Overlay state, Caller caller) {
-  /// Bounds the rows that one check reads, because it blocks the commit loop.
-  static final int MAX_ENTRIES = 2_000;
 
   /// Checks a move before it is made, and returns the entry's new offer.
   ///
@@ -46,7 +43,7 @@ public record MovedTree(Overlay state, Caller caller) {
     }
     if (caller.grants().hasShares()
         && !after.directories().containsAll(before.directories())
-        && mayHaveHardLinks(entry)) {
+        && hasHardLinks(entry)) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
           "A member cannot take hard links out of a shared directory; copy the files instead");
@@ -64,23 +61,10 @@ public record MovedTree(Overlay state, Caller caller) {
   }
 
   /// Through a name that stays behind, later edits would remain readable after the member's
-  /// removal. Examines the namespace's hard links or the tree, whichever is small.
-  private boolean mayHaveHardLinks(Inode root) {
-    if (!root.isDirectory()) {
-      return root.links() > 1;
-    }
-    int namespace = root.namespace();
-    List<LinkName> links = state.forHistory().scan(LinkName.of(namespace), MAX_ENTRIES + 1);
-    if (links.size() <= MAX_ENTRIES) {
-      return links.stream()
-          .flatMap(it -> Stream.of(it.parent(), it.inode()))
-          .distinct()
-          .anyMatch(it ->
-              ShareCoverage.chain(state, namespace, it).stream()
-                  .anyMatch(step -> step.id().equals(root.id())));
-    }
-    List<Inode> tree = TreeSample.read(state, root, MAX_ENTRIES + 1);
-    return tree.size() > MAX_ENTRIES
-        || tree.stream().anyMatch(it -> !it.isDirectory() && it.links() > 1);
+  /// removal.
+  private boolean hasHardLinks(Inode root) throws RejectedException {
+    boolean possible =
+        !root.isDirectory() || !state.forHistory().scan(LinkName.of(root.namespace()), 1).isEmpty();
+    return possible && TreeSurvey.of(state, caller, root).hardLinks();
   }
 }

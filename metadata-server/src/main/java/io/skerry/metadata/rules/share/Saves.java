@@ -41,16 +41,16 @@ public record Saves(Overlay state, Caller caller, long nowNanos) {
       return;
     }
     boolean draft = EditorNames.isSaveOf(from.name(), to.name());
-    if (replaced.isPresent()) {
-      if (draft) {
-        save(file, replaced.get(), to.directory());
-      } else {
-        keepPrivate(file, replaced.get(), to.directory());
-      }
-    } else if (from.directory().equals(to.directory()) && EditorNames.isTemporary(to.name())) {
+    if (from.directory().equals(to.directory()) && EditorNames.isTemporary(to.name())) {
       await(file, from);
+    } else if (replaced.isEmpty()) {
+      if (draft) {
+        complete(file, to);
+      }
     } else if (draft) {
-      complete(file, to);
+      save(file, replaced.get(), to.directory());
+    } else {
+      keepPrivate(file, replaced.get(), to.directory());
     }
   }
 

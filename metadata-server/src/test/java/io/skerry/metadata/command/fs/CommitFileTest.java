@@ -246,10 +246,13 @@ class CommitFileTest {
     fixture.assertRejected(ErrorCode.PERMISSION_DENIED, open);
     chmod(0666);
     ChunkId chunk = fixture.runOk(open).chunks().get(0);
-    chmod(0600);
+    CommitFile commit =
+        fixture.commit(BOB, bobSession, file, fixture.writtenChunk(bobSession, chunk, 0, 5, 3));
 
-    fixture.runOk(
-        fixture.commit(BOB, bobSession, file, fixture.writtenChunk(bobSession, chunk, 0, 5, 3)));
+    chmod(0600);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, commit);
+    chmod(0644);
+    fixture.runOk(commit);
     fixture.assertRejected(ErrorCode.PERMISSION_DENIED, open);
   }
 

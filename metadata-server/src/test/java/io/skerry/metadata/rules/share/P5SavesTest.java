@@ -64,6 +64,7 @@ final class P5SavesTest {
 
   @Test
   void fileThatIsMovedAsideAndWrittenAgainIsSaved() {
+    files.create(BOB, "team/dir/offer~");
     files.move(BOB, "team/dir/offer", "team/dir/offer~");
     files.create(BOB, "team/dir/offer");
     files.delete(BOB, "team/dir/offer~");

@@ -21,6 +21,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
+import io.skerry.metadata.rules.permission.TreeSurvey;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class P5ShareByLocationTest {
   @Test
   void sharingAndMovingChangeNoInodeBelowTheEntry() {
     files.create(ALICE, "out/tree/");
-    for (int i = 0; i < MovedTree.MAX_ENTRIES + 10; i++) {
+    for (int i = 0; i < TreeSurvey.MAX_ROWS + 10; i++) {
       files.create(ALICE, "out/tree/" + i, 0666, 027);
     }
     Inode before = fixture.stat("out/tree/7");
