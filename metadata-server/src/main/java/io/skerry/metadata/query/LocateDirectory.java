@@ -23,7 +23,7 @@ public record LocateDirectory(Namespace namespace) {
   ///
   /// @param path starts with the namespace
   public Optional<InodeId> at(StateReader state, Caller user, List<Name> path) {
-    Caller caller = user.in(namespace);
+    Caller caller = user.in(state, namespace);
     if (!caller.grants().confers(NamespaceRole.READER)
         && !Permissions.hasRole(caller, namespace, NamespaceRole.READER)) {
       return Optional.empty();

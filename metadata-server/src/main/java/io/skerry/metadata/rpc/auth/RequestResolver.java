@@ -25,6 +25,7 @@ import io.skerry.metadata.rules.permission.TreeSurvey;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
@@ -314,13 +315,19 @@ public final class RequestResolver {
         .orElse("");
   }
 
-  /// Returns the ID of the device whose revocation ends what the caller creates: its own, or the
-  /// one that signed in its browser. Empty if there is none.
+  /// Returns the ID of the credential whose revocation ends what the caller creates. Servers of
+  /// 0.1.0 expect the device that signed a browser in instead of its session.
   private String creatorId() {
-    return credential()
-        .flatMap(it -> snapshot().credential(CredentialKind.SESSION, it.id()))
+    RootGroupSnapshot rows = snapshot();
+    String own =
+        credential()
+            .filter(PresentedCredential::isPersonal)
+            .map(PresentedCredential::id)
+            .orElse("");
+    return rows.credential(CredentialKind.SESSION, own)
+        .filter(_ -> rows.formatLevel() < FormatLevel.RELEASE_0_2)
         .map(session -> session.terms().createdBy())
-        .orElseGet(RequestResolver::deviceId);
+        .orElse(own);
   }
 
   /// Returns the caller, rejecting the call unless it has the admin role.
