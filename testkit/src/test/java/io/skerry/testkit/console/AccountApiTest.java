@@ -67,6 +67,17 @@ class AccountApiTest {
     JsonNode left = admin.get("/api/credentials", "user", "account-erin").ok();
     assertEquals(List.of("token", "session"), left.findValuesAsString("kind"));
     find(left, "note", "from browser");
+
+    laptop = new CliRun(home.resolve("second"));
+    laptop.succeed("join", addDevice(erin, "account-erin", "user").ok().get("token").asString());
+    laptop.succeed("token", "create", "access");
+    String session = find(left, "kind", "session").get("id").asString();
+    JsonNode ended =
+        admin.post("/api/credentials/revoke", Map.of("kind", "session", "id", session)).ok();
+    assertEquals(
+        4, ended.get("revoked").size(), "the browser, its token, its device and that one's token");
+    left = admin.get("/api/credentials", "user", "account-erin").ok();
+    assertEquals(List.of(), left.findValuesAsString("kind"));
   }
 
   @Test

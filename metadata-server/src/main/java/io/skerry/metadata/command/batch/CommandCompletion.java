@@ -3,7 +3,6 @@ package io.skerry.metadata.command.batch;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.delegation.WriteDelegationRules;
-import io.skerry.metadata.command.identity.RevokeCredential;
 import io.skerry.metadata.rules.account.Mentions;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
@@ -11,7 +10,6 @@ import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.metadata.rules.object.BucketNames;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.rollback.RevocationRecorder;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -21,8 +19,8 @@ final class CommandCompletion {
   private CommandCompletion() {}
 
   /// Updates back references, creates the version that a write calls for, captures history, queues
-  /// data under old keys for re-encryption, records IDs, bucket names and revocations, then deletes
-  /// unreferenced chunks and ACLs.
+  /// data under old keys for re-encryption, records IDs, bucket names, then deletes unreferenced
+  /// chunks and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
@@ -36,7 +34,7 @@ final class CommandCompletion {
     ReencryptionQueue.track(overlay);
     Mentions.track(overlay);
     BucketNames.track(overlay, before, entries.removed(), entries.added(), caller);
-    RevocationRecorder.apply(overlay, caller, !(command instanceof RevokeCredential));
+
     overlay.runDeferred();
     if (command instanceof DelegatedCommand delegated) {
       delegated.applyTimes(overlay, entries.added());

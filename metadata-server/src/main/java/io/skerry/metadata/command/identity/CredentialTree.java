@@ -38,9 +38,21 @@ public final class CredentialTree {
   private final boolean namesSessions;
 
   public CredentialTree(StateReader state) {
+    this(state, state.scanAll(Credential.all()), state.scanAll(Token.all()));
+  }
+
+  private CredentialTree(StateReader state, List<Credential> credentials, List<Token> tokens) {
     namesSessions = WithdrawalLog.isEnabled(state);
-    state.scanAll(Credential.all()).forEach(this::add);
-    state.scanAll(Token.all()).stream().filter(it -> it.use().isEmpty()).forEach(this::add);
+    credentials.forEach(this::add);
+    tokens.stream().filter(it -> it.use().isEmpty()).forEach(this::add);
+  }
+
+  /// Returns a tree that suffices to revoke one credential. Only devices and sessions have
+  /// dependents.
+  public static CredentialTree around(StateReader state, Credential target) {
+    return target.kind() == CredentialKind.DEVICE || target.kind() == CredentialKind.SESSION
+        ? new CredentialTree(state)
+        : new CredentialTree(state, List.of(target), List.of());
   }
 
   private void add(Credential row) {

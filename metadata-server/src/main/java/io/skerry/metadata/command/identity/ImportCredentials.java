@@ -64,7 +64,7 @@ public record ImportCredentials(long nowMillis, int namespace, String partner, L
             state
                 .get(it.key())
                 .ifPresent(row ->
-                    new CredentialTree(state)
+                    CredentialTree.around(state, row)
                         .end(state, CredentialTree.revocation(row, ""), nowMillis));
         case Used it -> {
           var _ = new RecordActivity(List.of(it.activity())).execute(state);

@@ -52,7 +52,7 @@ public record RevokeCredential(
           "An administrator cannot revoke the device in use, which may be the last; run the command"
               + " on another administrator's device");
     }
-    new CredentialTree(state)
+    CredentialTree.around(state, credential)
         .end(state, CredentialTree.revocation(credential, callerDevice), nowMillis);
     return Outcome.done();
   }

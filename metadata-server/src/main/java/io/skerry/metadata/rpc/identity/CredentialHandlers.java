@@ -369,7 +369,8 @@ public final class CredentialHandlers implements BindableService {
 
   private RevokeCredentialReply report(GroupReplica root, Credential target) {
     var revocation = CredentialTree.revocation(target, personalId());
-    var dependents = calls.scan(root, view -> new CredentialTree(view).dependents(revocation));
+    var dependents =
+        calls.scan(root, view -> CredentialTree.around(view, target).dependents(revocation));
     long now = mutations.nowMillis();
     var reply = RevokeCredentialReply.newBuilder().addRevoked(info(target));
     dependents.credentials().stream()

@@ -37,7 +37,7 @@ public enum NoticeCode implements DiagnosticCode {
       "Restore the provider, or correct its settings with `skerry sso configure`."),
   PROVIDER_ACCOUNTS_UNCONFIRMED(
       "This site became the primary, and no identity provider confirms the imported"
-          + " accounts. A person who leaves keeps access until revoked.",
+          + " accounts. They are suspended when their leases end.",
       "Configure the same provider with `skerry sso configure`, and run `skerry sso"
           + " link --imported`."),
   MIRROR_ACCOUNTS_DIFFER(

@@ -24,7 +24,7 @@ const KINDS = [
     noun: 'browser session',
     icon: 'overview',
     description: 'Browsers that are signed in to the shared console.',
-    effect: 'The browser is signed out within a minute. So are the browsers that it added, and its keys, tokens, links and devices end.',
+    effect: 'The browser is signed out within a minute. The keys, tokens, links and devices that it added end too.',
   },
   {
     id: 's3-key',

@@ -1,5 +1,0 @@
-/// Superseded by `rules.withdrawal`.
-@NullMarked
-package io.skerry.metadata.rules.rollback;
-
-import org.jspecify.annotations.NullMarked;
