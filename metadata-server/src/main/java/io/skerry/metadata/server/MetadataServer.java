@@ -660,11 +660,12 @@ public final class MetadataServer implements AutoCloseable {
   private StatusPort.Pages statusPages(
       ClusterState state, HealthCheck health, Metrics metrics, MutualTls tls) {
     LocalGroups groups = state.groups();
-    new NamespaceMetrics(groups, state.rootCache()).bind(serverMetrics);
+    var labels = new MetricLabels(state.rootCache(), config.statusNames());
+    new NamespaceMetrics(groups, state.rootCache(), labels).bind(serverMetrics);
     serverMetrics.bindCertificates(tls);
     metrics.bindAdmission(admission);
     healthCheck = Optional.of(health);
-    metrics.bindHealth(groups.root(), health);
+    metrics.bindHealth(groups.root(), health, labels);
     StatusPage page = new StatusPage(config, groups, health);
     return new StatusPort.Pages(page::health, page::unreadyReason, serverMetrics::scrape);
   }

@@ -64,10 +64,10 @@ final class Metrics {
         "skerry_metadata_requests_active", "Requests in progress.", admission::activeCalls);
   }
 
-  void bindHealth(GroupReplica root, HealthCheck health) {
-    bindAsyncSites(() -> root.isLeader() ? health.asyncSites() : Map.of());
+  void bindHealth(GroupReplica root, HealthCheck health, MetricLabels labels) {
+    bindAsyncSites(() -> root.isLeader() ? health.asyncSites() : Map.of(), labels);
     HealthMetrics gauges = new HealthMetrics(root, health);
-    new MirrorMetrics(metrics, gauges).bind();
+    new MirrorMetrics(metrics, gauges, labels).bind();
     new StoreMetrics(metrics, gauges).bind();
     metrics.gauge(
         "skerry_health_status",
@@ -95,11 +95,12 @@ final class Metrics {
         () -> gauges.value(report -> report.syncJobs().overdue()));
   }
 
-  private void bindAsyncSites(Supplier<Map<String, List<AsyncSiteStatus>>> sites) {
+  private void bindAsyncSites(
+      Supplier<Map<String, List<AsyncSiteStatus>>> sites, MetricLabels labels) {
     MetricTable<InNamespace<AsyncSiteStatus>> table =
         metrics.table(
             () -> InNamespace.flatten(sites.get()),
-            it -> Map.of("namespace", it.namespace(), "site", it.value().site()));
+            it -> Map.of("namespace", labels.namespace(it.namespace()), "site", it.value().site()));
     table.gauge(
         "skerry_async_site_backlog_bytes",
         "Data of which an asynchronous site has no replica. Root group leader only.",

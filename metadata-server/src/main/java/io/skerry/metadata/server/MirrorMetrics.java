@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /// Defines the gauges of each mirror link, and those that summarize all links.
-record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
-  private record Link(String namespace, Mirror row, long nowMillis) {
+record MirrorMetrics(ServerMetrics metrics, HealthMetrics health, MetricLabels labels) {
+  private record Link(String namespace, Mirror row, int position, long nowMillis) {
     MirrorConfig.Settings settings() {
       return row.config().settings();
     }
@@ -35,14 +35,25 @@ record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
         .map(HealthCheck.Report::mirrors)
         .flatMap(all ->
             InNamespace.flatten(all.links()).stream()
-                .map(it -> new Link(it.namespace(), it.value(), all.nowMillis())))
+                .map(it ->
+                    new Link(
+                        it.namespace(),
+                        it.value(),
+                        all.links().getOrDefault(it.namespace(), List.of()).indexOf(it.value()) + 1,
+                        all.nowMillis())))
         .toList();
   }
 
   private void bindLinks() {
     MetricTable<Link> table =
         metrics.table(
-            this::links, it -> Map.of("namespace", it.namespace(), "link", it.row().name()));
+            this::links,
+            it ->
+                Map.of(
+                    "namespace",
+                    labels.namespace(it.namespace()),
+                    "link",
+                    labels.link(it.row(), it.position())));
     table.gauge(
         "skerry_mirror_lag_seconds",
         "Lag, which keeps growing if the service stops. Root group leader only.",

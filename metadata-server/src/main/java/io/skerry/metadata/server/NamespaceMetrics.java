@@ -12,9 +12,10 @@ import java.util.Map;
 
 /// Defines the usage and quota gauges. Only the leader of a namespace's metadata group exports
 /// them, so that sums over all servers are correct.
-record NamespaceMetrics(LocalGroups groups, RootGroupCache rootCache) {
+record NamespaceMetrics(LocalGroups groups, RootGroupCache rootCache, MetricLabels labels) {
   void bind(ServerMetrics metrics) {
-    MetricTable<Namespace> table = metrics.table(this::led, it -> Map.of("namespace", it.name()));
+    MetricTable<Namespace> table =
+        metrics.table(this::led, it -> Map.of("namespace", labels.namespace(it.name())));
     table.gauge(
         "skerry_namespace_used_bytes",
         "File data that counts toward the quota, before replication. Leader only.",

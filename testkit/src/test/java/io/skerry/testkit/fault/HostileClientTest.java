@@ -166,8 +166,9 @@ final class HostileClientTest {
     void assertReported() throws IOException {
       assertTrue(log().contains("\"limit\":\"memory\",\"user\":\"bob\""), cluster::logTails);
       assertTrue(log().lines().count() < 100, cluster::logTails);
-      assertTrue(metrics().contains("skerry_limit_exceeded_total{limit=\"memory\",user=\"bob\"}"));
-      assertFalse(metrics().contains("limit=\"memory\",user=\"alice\""));
+      assertTrue(metrics().contains("skerry_limit_exceeded_total{limit=\"memory\"}"));
+      assertFalse(metrics().contains("bob"));
+      assertFalse(log().contains("\"limit\":\"memory\",\"user\":\"alice\""));
       await().atMost(TIMEOUT).until(this::metrics, it -> !IN_USE.matcher(it).find());
     }
 

@@ -2,6 +2,7 @@ package io.skerry.testkit.operations;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,13 +73,16 @@ class MonitoringTest {
 
   @Test
   void transfersAreTimedAndOneServerReportsUsage() throws IOException {
+    String label;
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(TestNamespaces.plain("usage"));
+      label = "namespace=#" + admin.cluster().createNamespace(TestNamespaces.plain("usage")).id();
       Contents.write(admin.files(), "/usage/file", Contents.of(1, 3_000_000));
       assertEquals(3_000_000, Contents.read(admin.files(), "/usage/file").length);
     }
-    eventually(
-        () -> assertEquals(3e6, sum(METADATA, "skerry_namespace_used_bytes", "namespace=usage")));
+    eventually(() -> assertEquals(3e6, sum(METADATA, "skerry_namespace_used_bytes", label)));
+    for (String node : METADATA) {
+      assertFalse(StatusPages.text(cluster, node).contains("\"usage\""));
+    }
     for (String operation : List.of("read", "write", "sync")) {
       assertTrue(
           sum(STORAGE, "skerry_storage_disk_" + operation + "_duration_seconds_sum") > 0,

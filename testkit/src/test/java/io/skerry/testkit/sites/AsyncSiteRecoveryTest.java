@@ -81,7 +81,13 @@ class AsyncSiteRecoveryTest {
     assertTrue(
         client.cluster().health().problems().stream()
             .noneMatch(it -> it.subject().kind() == Subject.Kind.REPLICAS));
-    String metric = "skerry_async_site_backlog_bytes{namespace=\"far\",site=\"b\"}";
+    int id =
+        client.cluster().namespaces().stream()
+            .filter(it -> it.name().equals("far"))
+            .findFirst()
+            .orElseThrow()
+            .id();
+    String metric = "skerry_async_site_backlog_bytes{namespace=\"#" + id + "\",site=\"b\"}";
     await().atMost(TIMEOUT).until(() -> StatusPages.metric(cluster, "m1", metric) == NEW.length);
   }
 

@@ -15,11 +15,13 @@ public final class LimitReporter implements LimitListener {
   private static final Logger LOG = LoggerFactory.getLogger(LimitReporter.class);
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /// Further users are reported together, under an empty name.
+  /// Further users are logged together, under an empty name.
   private static final int MAX_SERIES = 1_000;
 
   private final ServerMetrics metrics;
   private final Map<Labels, Series> series = new ConcurrentHashMap<>();
+
+  private final Map<String, AtomicLong> totals = new ConcurrentHashMap<>();
 
   private record Labels(String limit, String user) {}
 
@@ -40,16 +42,17 @@ public final class LimitReporter implements LimitListener {
         "skerry_limit_used",
         "Total that users hold of a limited resource; bytes for memory.",
         () -> (double) used.getAsLong());
-    series.computeIfAbsent(new Labels(limit, ""), this::register);
+    totals.computeIfAbsent(limit, this::register);
   }
 
   @Override
   public void onExceeded(String limit, String user) {
+    totals.computeIfAbsent(limit, this::register).incrementAndGet();
     Labels named = new Labels(limit, user);
     Series events =
         series.computeIfAbsent(
             series.size() < MAX_SERIES || series.containsKey(named) ? named : new Labels(limit, ""),
-            this::register);
+            _ -> new Series(new AtomicLong(), new AtomicLong(System.nanoTime())));
     long count = events.count().incrementAndGet();
     long now = System.nanoTime();
     long due = events.nextLogNanos().get();
@@ -62,15 +65,15 @@ public final class LimitReporter implements LimitListener {
     }
   }
 
-  private Series register(Labels labels) {
+  /// The user is no label, because the status port has no authentication.
+  private AtomicLong register(String limit) {
     AtomicLong count = new AtomicLong();
     metrics
-        .withLabel("limit", labels.limit())
-        .withLabel("user", labels.user())
+        .withLabel("limit", limit)
         .counter(
             "skerry_limit_exceeded_total",
             "Refusals and evictions because a user reached a limit.",
             count::doubleValue);
-    return new Series(count, new AtomicLong(System.nanoTime()));
+    return count;
   }
 }
