@@ -151,10 +151,26 @@ class MultiUserMountTest {
     String ownership = run(dir, OTHER_UID, "", "echo x > own; stat -c '%u %g' own");
     assertEquals(OTHER_UID + " " + OTHER_UID, ownership);
     assertEquals("no", run(dir, OTHER_UID, "", "test -r private || echo no"));
+    assertFifosHavePermissions(dir);
 
     assertFails("Permission denied", run(dir, 0, "", "cat private"));
     assertEquals(NOBODY_UID + "", run(dir, 0, "", "echo x > roots; stat -c %u roots"));
     assertFails("Operation not permitted", run(dir, 0, "", "chown 0 common"));
+  }
+
+  private void assertFifosHavePermissions(Path dir) throws Exception {
+    assertEquals("", run(dir, OTHER_UID, "", "mkdir -m 777 pipes"));
+    assertEquals(
+        "",
+        run(
+            dir,
+            aliceUid,
+            "",
+            "cd pipes; mkfifo -m 600 own; mkfifo -m 666 all; mkfifo -m 0 closed; true <>own; rm"
+                + " closed"));
+    assertFails("Permission denied", run(dir, NOBODY_UID, "", "ls pipes; true <>pipes/own"));
+    assertEquals("", run(dir, NOBODY_UID, "", "true <>pipes/all"));
+    assertEquals("", run(dir, OTHER_UID, "", "rm -rf pipes"));
   }
 
   /// Every Linux system has the user and the group `daemon`.

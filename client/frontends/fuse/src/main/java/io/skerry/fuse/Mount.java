@@ -110,7 +110,11 @@ public final class Mount implements AutoCloseable {
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
             ? CallerFileSystems.multiUser(
-                skerry, found.site().files(), root.path(), MountPoint.userId())
+                skerry,
+                found.site().files(),
+                root.path(),
+                MountPoint.userId(),
+                options.flags().contains(MountFlag.DEFAULT_PERMISSIONS))
             : CallerFileSystems.singleUser(found.site().files(), root.path(), MountPoint.userId());
     RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);

@@ -50,9 +50,8 @@ public final class MountCommand extends Subcommand {
         "noexec: do not allow executing files.",
         "allow_other: give all local users access with their own permissions. Your user must be"
             + " allowed to impersonate them (skerry user impersonate).",
-        "default_permissions: have the kernel also check permission bits, which is the only way to"
-            + " enforce them on FIFOs and sockets. Slower, and denies access granted only by an"
-            + " ACL.",
+        "default_permissions: have the kernel also check permission bits. Slower, and denies access"
+            + " granted only by a share or an ACL.",
         "staleness=TIME: let the kernel use cached results up to this age, such as 5s. Faster, but"
             + " other clients' changes appear later (default: 0).",
         "metadata_cache=MIB: size of the coherent in-memory metadata cache; 0 disables it (default:"

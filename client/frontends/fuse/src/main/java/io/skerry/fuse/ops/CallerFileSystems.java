@@ -14,6 +14,7 @@ import io.skerry.proto.types.ShellCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Maps the caller of a FUSE request to a file system view with that caller's permissions.
@@ -41,7 +42,9 @@ public final class CallerFileSystems {
   /// Settings of multi-user mode.
   ///
   /// @param mountOwnerUid uid of the user that created the mount
-  private record MultiUserSettings(int mountOwnerUid, boolean superuser, boolean squashRoot) {}
+  /// @param kernelChecks whether the mount has `default_permissions`
+  private record MultiUserSettings(
+      int mountOwnerUid, boolean superuser, boolean squashRoot, boolean kernelChecks) {}
 
   private CallerFileSystems(
       FileSystem mountFiles, Optional<MultiUserSettings> multiUser, HostIds ids) {
@@ -62,10 +65,12 @@ public final class CallerFileSystems {
   /// Runs each request as its caller.
   ///
   /// @param mountOwnerUid uid of the user that creates the mount
+  /// @param kernelChecks whether the mount has `default_permissions`
   /// @throws SkerryException NOT_PERMITTED if the connection's identity may not impersonate any
   ///   user
   public static CallerFileSystems multiUser(
-      Skerry skerry, FileSystem mountFiles, String path, int mountOwnerUid) throws SkerryException {
+      Skerry skerry, FileSystem mountFiles, String path, int mountOwnerUid, boolean kernelChecks)
+      throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
     boolean superuser = user.role().equals(Optional.of(Role.ADMIN));
     if (!superuser && user.impersonationRanges().isEmpty()) {
@@ -81,7 +86,7 @@ public final class CallerFileSystems {
     var matching = squashRoot ? HostIds.Matching.ALL : HostIds.Matching.NONE;
     return new CallerFileSystems(
         mountFiles,
-        Optional.of(new MultiUserSettings(mountOwnerUid, superuser, squashRoot)),
+        Optional.of(new MultiUserSettings(mountOwnerUid, superuser, squashRoot, kernelChecks)),
         new HostIds(mountFiles, path, matching, mountOwnerUid));
   }
 
@@ -107,6 +112,20 @@ public final class CallerFileSystems {
   /// Returns whether `files` is the view of the connection's own identity.
   boolean isMountIdentity(FileSystem files) {
     return files.equals(mountFiles());
+  }
+
+  /// Returns whether [SpecialFileGuard] applies. It does not to a volume, whose pods trust each
+  /// other.
+  boolean guardsSpecialFiles() {
+    return multiUser.filter(it -> it.squashRoot() && !it.kernelChecks()).isPresent();
+  }
+
+  /// Returns the uid that a view impersonates, unless the view has left the cache.
+  OptionalInt impersonatedUid(FileSystem files) {
+    return views.impersonated().entrySet().stream()
+        .filter(it -> it.getValue().equals(files))
+        .mapToInt(it -> it.getKey().uid())
+        .findAny();
   }
 
   /// Returns the view for the caller of a request.

@@ -34,17 +34,20 @@ final class NameOperations {
     this.context = context;
   }
 
-  Node lookUp(Node parent, Operation.Lookup lookup, Reply reply)
+  Node lookUp(Node parent, Operation.Lookup lookup, SpecialFileGuard guard, Reply reply)
       throws SkerryException, FuseException {
     Optional<LeasedStatus> cached =
         context.nodes().cachedStatus(parent, lookup.name(), context.files(), context.generation());
-    if (cached.isPresent()) {
+    if (cached.isPresent() && !guard.covers(cached.get().status())) {
       return context.replyEntry(parent, lookup.name(), cached.get(), reply);
     }
     String path = context.nodes().path(parent, lookup.name());
     try {
-      return context.replyEntry(
-          parent, lookup.name(), CachedFiles.of(context.files()).lookup(path), reply);
+      LeasedStatus found = CachedFiles.of(context.files()).lookup(path);
+      if (guard.covers(found.status())) {
+        guard.check(context.files(), context.nodes().path(parent), path, found.status());
+      }
+      return context.replyEntry(parent, lookup.name(), found, reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         context.nodes().recordRemoval(parent, lookup.name());

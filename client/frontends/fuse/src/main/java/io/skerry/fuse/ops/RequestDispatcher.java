@@ -144,7 +144,8 @@ public final class RequestDispatcher implements RequestHandler {
     if (pinned.isPresent()) {
       context.replyEntry(parent, lookup.name(), pinned.get(), reply);
     } else {
-      Node found = new NameOperations(context).lookUp(parent, lookup, reply);
+      Node found =
+          new NameOperations(context).lookUp(parent, lookup, new SpecialFileGuard(callers), reply);
       maybeLeaseDentry(parent, lookup.name(), found, thread, reply);
     }
   }
