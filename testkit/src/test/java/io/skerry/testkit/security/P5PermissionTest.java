@@ -153,9 +153,10 @@ class P5PermissionTest {
       assertEquals(3, Contents.read(bob.files(), "/demo/readable").length);
       assertEquals(
           ErrorCode.PERMISSION_DENIED, clientError(() -> bob.files().delete("/demo/readable")));
+      alice.files().createDirectory("/demo/closed", 0755);
       assertEquals(
           ErrorCode.PERMISSION_DENIED,
-          clientError(() -> bob.files().createDirectory("/demo/d", 0755)));
+          clientError(() -> bob.files().createDirectory("/demo/closed/d", 0755)));
       assertEquals(
           ErrorCode.PERMISSION_DENIED,
           clientError(() -> Contents.overwrite(bob.files(), "/demo/readable", new byte[1])));

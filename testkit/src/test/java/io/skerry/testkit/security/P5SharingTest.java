@@ -3,6 +3,7 @@ package io.skerry.testkit.security;
 import static io.skerry.proto.types.NamespaceRole.READER;
 import static io.skerry.proto.types.NamespaceRole.WRITER;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -350,6 +351,13 @@ class P5SharingTest {
 
     denied(open::close);
     assertEquals(team + "/plan", read(alice, team + "/plan"));
+  }
+
+  @Test
+  void namespaceIsListedOnlyForThoseWithAccess() throws IOException {
+    assertFalse(names(bob, "/").contains(namespace));
+    share(team, READER);
+    await().until(() -> names(bob, "/").contains(namespace)); // any replica answers
   }
 
   @Test

@@ -18,7 +18,6 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.FormatLevel;
-import io.skerry.proto.types.HomeNamespace;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,6 @@ public record ImportClusterMap(
     List<PlacementGroup> placementGroups,
     List<Namespace> namespaces)
     implements Command {
-  private static final int DEFAULT_ROOT_MODE = 0755;
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -79,7 +77,11 @@ public record ImportClusterMap(
             id,
             InodeId.ROOT,
             FileType.DIRECTORY,
-            rootOwnership(namespace),
+            new Inode.Ownership(
+                namespace.uid(),
+                namespace.gid(),
+                namespace.rootMode(),
+                namespace.mode() == 0 ? ModeOrigin.DEFAULT : ModeOrigin.CHOSEN),
             Inode.Times.allAt(nowNanos),
             0,
             2,
@@ -94,19 +96,6 @@ public record ImportClusterMap(
       state.put(new Counter(Counter.Kind.LINKS_BOUND, id, 1));
     }
     skipUsedIds(state, namespace);
-  }
-
-  /// In the namespace of home directories, each user may create only one name.
-  private Inode.Ownership rootOwnership(Namespace namespace) {
-    boolean open =
-        namespace.mode() == DEFAULT_ROOT_MODE
-            && cluster.formatLevel() >= FormatLevel.RELEASE_0_2
-            && !namespace.name().equals(HomeNamespace.NAME);
-    return new Inode.Ownership(
-        namespace.uid(),
-        namespace.gid(),
-        namespace.mode(),
-        open ? ModeOrigin.DEFAULT : ModeOrigin.CHOSEN);
   }
 
   /// Clients address a namespace by name, so the IDs that they hold from a deleted one must mean

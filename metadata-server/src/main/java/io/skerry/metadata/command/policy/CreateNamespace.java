@@ -25,6 +25,7 @@ import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -57,7 +58,7 @@ public record CreateNamespace(
     VoterLiveness liveness,
     NamespaceRole defaultRole)
     implements ClientCommand {
-  private static final int MODE_DEFAULT = 0755;
+
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
 
   @Override
@@ -91,7 +92,10 @@ public record CreateNamespace(
         dedicatedGroup
             ? MetadataGroups.create(state, liveness)
             : 1 + (id - 1) % cluster.dataGroups();
-    int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
+    int bits =
+        mode == 0 && !Privacy.isRecorded(state)
+            ? Namespace.DEFAULT_MODE
+            : mode & Permissions.MAX_MODE;
     Namespace namespace =
         new Namespace(id, name, uid, gid, bits, dataGroup, policy, wrappedKey.bytes(), 1)
             .withRoles(GrantRole.withDefaultRole(Roles.OPEN, defaultRole));

@@ -58,6 +58,8 @@ public record Namespace(
     FormerPolicies formerPolicies,
     RateLimits rates)
     implements Row {
+  public static final int DEFAULT_MODE = 0755;
+
   public Namespace {
     cacheSites = List.copyOf(cacheSites);
   }
@@ -318,6 +320,12 @@ public record Namespace(
   /// @param bandwidth plaintext bytes per second, read from or written to storage nodes
   public record RateLimits(long operations, long bandwidth) {
     public static final RateLimits NONE = new RateLimits(0, 0);
+  }
+
+  /// Returns the mode with which the root is created. A stored mode of 0 means that nobody chose
+  /// one.
+  public int rootMode() {
+    return mode == 0 ? DEFAULT_MODE : mode;
   }
 
   public Namespace withRates(RateLimits changed) {

@@ -201,7 +201,7 @@ final class ClusterReplies {
         .setName(namespace.name())
         .setOwner(rows.userName(namespace.uid()))
         .setGroup(rows.groupName(namespace.gid()))
-        .setMode(namespace.mode())
+        .setMode(namespace.rootMode())
         .setMetadataGroup(namespace.group())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())

@@ -48,6 +48,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.wire.HealthMessages;
 import io.skerry.proto.wire.WireEnum;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -105,15 +106,39 @@ final class NamespaceAdministration {
   }
 
   /// Lists the namespaces in the caller's scope with their history usage and erasure coding
-  /// progress.
+  /// progress. A user sees only the namespaces in which a role or share gives access. An identity
+  /// that may impersonate others serves their namespaces too.
+  private boolean isVisible(Namespace namespace) {
+    PeerIdentity identity = RequestResolver.identity();
+    if (!resolver.isInScope(namespace.name())) {
+      return false;
+    }
+    if (identity.role() != Role.USER
+        || resolver
+            .snapshot()
+            .account(Role.USER, identity.name())
+            .filter(it -> !it.impersonatedUids().isEmpty())
+            .isPresent()) {
+      return true;
+    }
+    Caller user = resolver.caller();
+    return Permissions.hasRole(user, namespace, NamespaceRole.READER)
+        || resolver
+            .groups()
+            .group(namespace.group())
+            .filter(it ->
+                it.readApplied(
+                    view -> user.in(view, namespace).grants().confers(NamespaceRole.READER)))
+            .isPresent();
+  }
+
   ListNamespacesReply list() {
     RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     List<Namespace> visible =
         RequestResolver.mirrorNamespace()
             .map(name -> rows.namespace(name).stream().toList())
-            .orElseGet(() ->
-                rows.namespaces().stream().filter(it -> resolver.isInScope(it.name())).toList());
+            .orElseGet(() -> rows.namespaces().stream().filter(this::isVisible).toList());
     Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
     for (Namespace row : visible) {
       var info = ClusterReplies.namespace(row, rows).toBuilder();

@@ -54,7 +54,8 @@ public final class NamespaceCreate extends Subcommand {
   @Option(
       names = "--mode",
       paramLabel = "MODE",
-      description = "Octal mode of the root directory (default: 755).")
+      description =
+          "Octal mode of the root directory (default: 755, but every writer can add entries).")
   private String mode = "0";
 
   @Option(
