@@ -295,7 +295,7 @@ class RootCommandsTest {
             List.of(),
             1),
         rows.get(0).policy());
-    assertEquals(0755, rows.get(0).mode());
+    assertEquals(0755, rows.get(0).rootMode());
     assertEquals(before + 3, mapVersion());
   }
 
