@@ -9,7 +9,9 @@ import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.namespace.Share;
@@ -101,10 +103,30 @@ public record IdChange(int fromUid, int toUid, int fromGid, int toGid, List<Inte
 
   /// As in `chown`, a program does not come to run as another person.
   Inode.Ownership apply(Inode.Ownership old, boolean isRegular) {
-    var changed = new Inode.Ownership(uid(old.uid()), gid(old.gid()), old.mode());
+    var changed = old.withOwner(uid(old.uid()), gid(old.gid()));
     return isRegular && !isRenumbering() && !changed.equals(old)
-        ? new Inode.Ownership(changed.uid(), changed.gid(), old.mode() & ~SET_ID_BITS)
+        ? changed.withMode(old.mode() & ~SET_ID_BITS)
         : changed;
+  }
+
+  /// Of two shares for one grantee, the higher stays.
+  Sharing apply(Sharing old) {
+    Map<Share.Grantee, Grant> grants = new LinkedHashMap<>();
+    for (Grant it : old.grants()) {
+      Share.Grantee grantee = apply(it.grantee());
+      grants.merge(
+          grantee,
+          new Grant(
+              it.id(),
+              it.writeId(),
+              grantee,
+              uid(it.grantor()),
+              it.authority(),
+              it.sinceNanos(),
+              it.opensPrivate()),
+          (first, second) -> first.role().includes(second.role()) ? first : second);
+    }
+    return old.withGrants(List.copyOf(grants.values()));
   }
 
   AccessControl apply(AccessControl old) {

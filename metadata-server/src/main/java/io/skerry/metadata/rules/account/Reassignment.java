@@ -114,7 +114,10 @@ public final class Reassignment {
     LastWrite write = extras.lastWrite();
     extras =
         extras.withLastWrite(new LastWrite(author(write.uid()), write.nanos(), write.session()));
-    return inode.withOwnership(ownership).withExtras(extras);
+    return inode
+        .withOwnership(ownership)
+        .withExtras(extras)
+        .withSharing(change.apply(inode.sharing()));
   }
 
   /// An heir did not write the other person's content.

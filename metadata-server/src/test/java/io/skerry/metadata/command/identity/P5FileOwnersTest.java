@@ -26,6 +26,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.MentionedId;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.account.IdChange;
@@ -178,7 +179,9 @@ final class P5FileOwnersTest {
     trash.remove(ALICE, "own/0");
 
     assertTrue(reassign(TO_BOB) > 2);
-    assertEquals(new Inode.Ownership(1001, 1001, 0700), fixture.stat("own/599").ownership());
+    assertEquals(
+        new Inode.Ownership(1001, 1001, 0700, ModeOrigin.REQUESTED),
+        fixture.stat("own/599").ownership());
     assertEquals(2, versions.list(BOB, "own/saved").size());
     assertEquals(List.of(1, 0), List.of(trash.list(BOB, "").size(), trash.list(ALICE, "").size()));
     for (String path : List.of("own/1", ".snapshots/kept/own/0", ".snapshots/kept/own/1")) {

@@ -17,11 +17,14 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.query.ListTrash;
 import io.skerry.metadata.query.Lookup;
+import io.skerry.metadata.rules.account.IdChange;
+import io.skerry.metadata.rules.account.Reassignment;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.rules.permission.TreeSurvey;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.ArrayList;
@@ -214,6 +217,20 @@ final class P5ShareByLocationTest {
     assertAccess("--", "r-", "team/plan");
     files.share(ALICE, "team", BOB, WRITER);
     assertAccess("rw", "r-", "team/plan");
+  }
+
+  @Test
+  void renumberedUserKeepsSharesAndSharedFiles() {
+    files.create(BOB, "team/own", 0666, 077);
+    fixture.runOk(state -> {
+      var change = new Reassignment(state, IdChange.renumbering(BOB.uid(), 5001), fixture.tick());
+      List.of("team", "team/own").forEach(path -> change.apply(fixture.stat(path)));
+      return Outcome.done();
+    });
+
+    assertAccess("--", "r-", "team/own");
+    assertEquals(
+        "rw", files.access(new Caller("user/bob", 5001, 5001, List.of(), false), "team/plan"));
   }
 
   @Test
