@@ -37,6 +37,7 @@ import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.metadata.model.chunk.Relocation;
+import io.skerry.metadata.model.chunk.ShareIndex;
 import io.skerry.metadata.model.chunk.SiteErasureCoding;
 import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.chunk.Sweep;
@@ -60,12 +61,15 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.DetachedInode;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.ObjectVersion;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.DeletedDentry;
@@ -99,6 +103,7 @@ import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.model.object.BucketName;
 import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.MultipartUpload;
@@ -818,7 +823,25 @@ public final class SampleRows {
                       77, "u", 5, List.of(new WriteDelegation.Range(17, 64)), List.of(1L)))),
           new UsedInodes(3, 17, 2, BigInteger.valueOf(129)),
           LOCK,
-          new LockFence(77, 9, 3, new InodeId(17), 2));
+          new LockFence(77, 9, 3, new InodeId(17), 2),
+          INODE
+              .withId(new InodeId(170))
+              .withOwnership(new Inode.Ownership(1000, 1001, 0600).withOrigin(ModeOrigin.DEFAULT))
+              .withSharing(
+                  new Sharing(
+                      Sharing.Offer.BY_OWNER,
+                      List.of(
+                          new Grant(
+                              -3,
+                              4,
+                              Share.Grantee.group(-2),
+                              1000,
+                              Share.Authority.ADMINISTRATOR,
+                              5,
+                              true)),
+                      List.of(new Sharing.Link(-6, true)),
+                      List.of(new Sharing.PendingSave(new Name("ä"), new InodeId(171), 1000, 7)))),
+          new ShareIndex(3, ShareIndex.Kind.GROUP, -2, 170, 1, 1));
 
   private SampleRows() {}
 
