@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.PeerIdentity;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -50,10 +51,16 @@ public interface ConsoleGateway {
   /// Checks the password of a share link.
   ///
   /// @param secret the last component of the link's URL
+  /// @param visitor the visitor's address, for which wrong passwords are limited
   /// @return what the visitor presents to [#openLink] instead of the secret
   /// @throws SkerryException TOKEN_REFUSED if the password is wrong; QUOTA_EXCEEDED after too many
   ///   wrong ones; NOT_FOUND as for [#openLink]
-  String unlockLink(String secret, String password) throws SkerryException;
+  String unlockLink(String secret, String password, InetAddress visitor) throws SkerryException;
+
+  /// Checks a password for a visitor whose address is unknown. All such visitors share one limit.
+  default String unlockLink(String secret, String password) throws SkerryException {
+    return unlockLink(secret, password, InetAddress.getLoopbackAddress());
+  }
 
   /// Like [#connect], for the visitors of a share link. The client can only stat, list and read.
   ///

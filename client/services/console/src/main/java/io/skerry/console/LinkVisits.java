@@ -5,6 +5,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.console.files.VisitorRoutes;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Authenticator;
+import io.skerry.console.http.Browser;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.web.ClientCache;
@@ -65,13 +66,14 @@ final class LinkVisits implements Authenticator, AutoCloseable {
   }
 
   @Override
-  public String logIn(String loginToken, String browser) throws IOException {
+  public String logIn(String loginToken, Browser browser) throws IOException {
     if (!loginToken.startsWith(PREFIX)) {
       return sessions.logIn(loginToken, browser);
     }
     String[] parts = loginToken.split("\\.", 3);
     String password = parts.length < 3 ? "" : URLDecoder.decode(parts[2], StandardCharsets.UTF_8);
-    return PREFIX + ask(unlockings, () -> gateway.unlockLink(parts[1], password));
+    return PREFIX
+        + ask(unlockings, () -> gateway.unlockLink(parts[1], password, browser.address()));
   }
 
   @Override

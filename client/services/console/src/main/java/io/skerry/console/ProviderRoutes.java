@@ -35,7 +35,8 @@ final class ProviderRoutes {
   private Session finish(Call call) throws IOException {
     Response response = call.json(Response.class);
     return new Session(
-        gateway.finishSignIn(redirectUri(), response.code(), response.verifier(), call.browser()));
+        gateway.finishSignIn(
+            redirectUri(), response.code(), response.verifier(), call.browser().description()));
   }
 
   private String redirectUri() {

@@ -6,6 +6,7 @@ import io.skerry.client.admin.Outage;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Authenticator;
+import io.skerry.console.http.Browser;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.web.ClientCache;
@@ -65,8 +66,8 @@ final class SharedSessions implements Authenticator, AutoCloseable {
   }
 
   @Override
-  public String logIn(String loginToken, String browser) throws IOException {
-    return authenticate(() -> gateway.signIn(loginToken, browser));
+  public String logIn(String loginToken, Browser browser) throws IOException {
+    return authenticate(() -> gateway.signIn(loginToken, browser.description()));
   }
 
   @Override

@@ -35,7 +35,12 @@ final class LinkExchange {
     Credential.Link.Password stored =
         link.link().password().orElseThrow(() -> RpcException.invalid("the link has no password"));
     Optional<String> pass =
-        passwords.verify(link.id(), stored, request.getSecret(), request.getPassword());
+        passwords.verify(
+            link.id(),
+            stored,
+            request.getSecret(),
+            request.getPassword(),
+            request.getAddress().toByteArray());
     audit("UnlockLink", link, pass.isPresent() ? "done" : "denied: wrong password");
     return UnlockLinkReply.newBuilder().setPass(pass.orElse("")).build();
   }

@@ -3,7 +3,6 @@ package io.skerry.metadata.rpc.identity;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.security.LinkSecrets;
 import io.skerry.proto.types.ErrorCode;
 import java.security.SecureRandom;
@@ -27,8 +26,7 @@ final class LinkPasswords {
   /// Keeps visitors from taking more than one of the leader's CPUs.
   private final Semaphore hashing = new Semaphore(1, /* fair= */ true);
 
-  /// Ten wrong passwords for each link, and then one a minute.
-  private final PerUserRateLimiter attempts = new PerUserRateLimiter(10, Duration.ofMinutes(1));
+  private final GuessLimiter attempts = new GuessLimiter();
 
   private final SecureRandom random = new SecureRandom();
 
@@ -50,9 +48,13 @@ final class LinkPasswords {
   ///
   /// @throws RpcException `QUOTA_EXCEEDED` after too many wrong passwords
   Optional<String> verify(
-      String link, Credential.Link.Password stored, String secret, String password) {
+      String link,
+      Credential.Link.Password stored,
+      String secret,
+      String password,
+      byte[] address) {
     return inTurn(() -> {
-      if (!attempts.tryAcquire(link, System.nanoTime())) {
+      if (!attempts.tryAcquire(link, address, System.nanoTime())) {
         throw new RpcException(
             ErrorCode.QUOTA_EXCEEDED, "too many wrong passwords for this link; wait a minute");
       }
@@ -61,7 +63,7 @@ final class LinkPasswords {
               .filter(it -> it.length() <= MAX_LENGTH)
               .map(it -> LinkSecrets.pass(secret, stored.salt(), it))
               .filter(it -> LinkSecrets.matches(it, stored.hash()));
-      pass.ifPresent(_ -> attempts.release(link, System.nanoTime()));
+      pass.ifPresent(_ -> attempts.release(link, address, System.nanoTime()));
       return pass;
     });
   }

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.UnlockLinkRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerIdentity;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Base64;
@@ -130,8 +131,14 @@ final class RemoteConsoleGateway implements ConsoleGateway {
   }
 
   @Override
-  public String unlockLink(String secret, String password) throws SkerryException {
-    var request = UnlockLinkRequest.newBuilder().setSecret(secret).setPassword(password).build();
+  public String unlockLink(String secret, String password, InetAddress visitor)
+      throws SkerryException {
+    var request =
+        UnlockLinkRequest.newBuilder()
+            .setSecret(secret)
+            .setPassword(password)
+            .setAddress(ByteString.copyFrom(visitor.getAddress()))
+            .build();
     String pass = calls.queryCluster(GatewayServiceGrpc.getUnlockLinkMethod(), request).getPass();
     if (pass.isEmpty()) {
       throw new SkerryException(ErrorCode.TOKEN_REFUSED, "", "The password is wrong");

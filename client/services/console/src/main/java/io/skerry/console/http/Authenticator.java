@@ -6,9 +6,7 @@ import java.io.IOException;
 /// sign in are thrown as [ApiException#noSession]. Thread-safe.
 public interface Authenticator {
   /// Exchanges a one-time token for that of a session.
-  ///
-  /// @param browser describes the caller
-  String logIn(String loginToken, String browser) throws IOException;
+  String logIn(String loginToken, Browser browser) throws IOException;
 
   /// Returns the endpoints of a session, which stay usable until the result is closed.
   Access open(String token) throws IOException;

@@ -2,6 +2,7 @@ package io.skerry.console.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,8 +50,7 @@ public final class Call {
     return Content.Source.asInputStream(request);
   }
 
-  /// Returns a short description of the caller for listings, such as "Firefox on Linux, 10.0.0.7".
-  public String browser() {
+  public Browser browser() {
     String agent = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.USER_AGENT), "");
     // Each browser and system also names those that it imitates, which come later in these lists.
     String name =
@@ -58,14 +58,17 @@ public final class Call {
             .filter(agent::contains)
             .findFirst()
             .orElse("Browser");
-    return name.replace("Edg", "Edge")
-        + Stream.of("Android", "iPhone", "iPad", "Windows", "Mac", "Linux")
-            .filter(agent::contains)
-            .findFirst()
-            .map(" on "::concat)
-            .orElse("")
-        + ", "
-        + Request.getRemoteAddr(request);
+    String description =
+        name.replace("Edg", "Edge")
+            + Stream.of("Android", "iPhone", "iPad", "Windows", "Mac", "Linux")
+                .filter(agent::contains)
+                .findFirst()
+                .map(" on "::concat)
+                .orElse("")
+            + ", "
+            + Request.getRemoteAddr(request);
+    var peer = (InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress();
+    return new Browser(description, peer.getAddress());
   }
 
   /// Returns the declared length of the body in bytes, or -1 if it is unknown.

@@ -32,7 +32,7 @@ public final class Sessions implements Authenticator {
   }
 
   @Override
-  public String logIn(String loginToken, String browser) {
+  public String logIn(String loginToken, Browser browser) {
     return logins
         .take(loginToken)
         .map(sessions::issue)
