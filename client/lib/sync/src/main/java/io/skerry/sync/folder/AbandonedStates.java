@@ -1,5 +1,6 @@
 package io.skerry.sync.folder;
 
+import io.skerry.sync.internal.folder.ReplacedOriginals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Expires the retained files of folders that have been deleted, for which no pass does that. The
@@ -37,6 +39,10 @@ final class AbandonedStates {
           continue;
         } else if (own.isInUse(state)) {
           return;
+        }
+        Optional<Path> originals = ReplacedOriginals.locate(entry).filter(Files::exists);
+        if (originals.isPresent()) {
+          deleteTree(originals.get());
         }
         deleteTree(entry);
       }

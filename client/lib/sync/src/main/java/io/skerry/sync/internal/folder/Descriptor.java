@@ -196,6 +196,12 @@ interface Descriptor extends AutoCloseable, FileNames.Directory {
     return false;
   }
 
+  /// Returns whether no process is able to write to a file without opening it again. Both this and
+  /// [#hasWriter] are false where the system cannot tell.
+  default boolean hasNoWriter(String name) throws IOException {
+    return false;
+  }
+
   /// Lets writes that have begun end, and makes the next one change the stamp of this file.
   default void settleWrites() {}
 

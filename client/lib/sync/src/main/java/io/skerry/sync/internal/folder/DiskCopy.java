@@ -2,6 +2,7 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.sync.internal.folder.DiskException.Kind;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -47,6 +48,16 @@ final class DiskCopy {
       }
     }
     copy.truncate(size);
+  }
+
+  static void removeIfEmpty(Descriptor parent, String name) throws IOException {
+    try {
+      parent.removeDirectory(name);
+    } catch (DiskException e) {
+      if (!e.isMissing() && !e.is(Kind.NOT_EMPTY, Kind.EXISTS)) {
+        throw e;
+      }
+    }
   }
 
   /// Removes a file, link or tree if it exists.

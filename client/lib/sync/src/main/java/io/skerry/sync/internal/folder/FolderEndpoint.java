@@ -115,7 +115,11 @@ public final class FolderEndpoint implements Endpoint {
       FolderLock state =
           FolderLock.take(Descriptor.openRoot(directory, backend, directory.toString()), root);
       locks.add(state);
-      FolderWriter writer = FolderWriter.open(tree, marker, state, device, notices);
+      var originals =
+          new ReplacedOriginals(root.toRealPath(), directory, backend, marker.directory());
+      FolderWriter writer =
+          FolderWriter.open(
+              tree, new FolderWriter.Directories(marker, state, originals), device, notices);
       return new FolderEndpoint(
           root, backend, tree, new State(Optional.of(directory), writer), notices);
     } catch (IOException | RuntimeException e) {

@@ -24,10 +24,16 @@ record FolderWriter(
     implements AutoCloseable {
   private static final String PROBE = "rename-probe";
 
+  /// The places of a folder that are not synchronized.
+  record Directories(FolderLock marker, FolderLock state, ReplacedOriginals originals) {}
+
   /// Recovers from a crash. The result owns the locks.
   static FolderWriter open(
-      FolderTree tree, FolderLock marker, FolderLock state, String device, Consumer<String> notices)
+      FolderTree tree, Directories directories, String device, Consumer<String> notices)
       throws IOException {
+    FolderLock marker = directories.marker();
+    FolderLock state = directories.state();
+    ReplacedOriginals originals = directories.originals();
     Descriptor inside = marker.directory();
     Descriptor outside = state.directory();
     try {
@@ -44,15 +50,17 @@ record FolderWriter(
     // The folder has been on another disk, or comes from release 0.1.0.
     Descriptor former = sameDisk ? inside : outside;
     if (former.finds(LocalTrash.STAGING)) {
-      new LocalTrash(tree, new LocalTrash.Places(former, outside), changed, device, notices)
+      new LocalTrash(
+              tree, new LocalTrash.Places(former, outside, originals), changed, device, notices)
           .recover();
-      removeIfEmpty(former, LocalTrash.STAGING);
+      DiskCopy.removeIfEmpty(former, LocalTrash.STAGING);
     }
-    removeIfEmpty(inside, LocalTrash.KEPT);
+    DiskCopy.removeIfEmpty(inside, LocalTrash.KEPT);
     DiskCopy.remove(former, PartialFiles.DIRECTORY);
     Descriptor work = sameDisk ? outside : inside;
     LocalTrash trash =
-        new LocalTrash(tree, new LocalTrash.Places(work, outside), changed, device, notices);
+        new LocalTrash(
+            tree, new LocalTrash.Places(work, outside, originals), changed, device, notices);
     trash.recover();
     work.sync();
     return new FolderWriter(tree, marker, state, trash, new PartialFiles(work), changed);
@@ -68,16 +76,6 @@ record FolderWriter(
     } catch (DiskException e) {
       marker.remove(PROBE);
       return false;
-    }
-  }
-
-  private static void removeIfEmpty(Descriptor parent, String name) throws IOException {
-    try {
-      parent.removeDirectory(name);
-    } catch (DiskException e) {
-      if (!e.isMissing() && !e.is(Kind.NOT_EMPTY, Kind.EXISTS)) {
-        throw e;
-      }
     }
   }
 

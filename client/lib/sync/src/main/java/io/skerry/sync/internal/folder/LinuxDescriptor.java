@@ -477,17 +477,26 @@ final class LinuxDescriptor implements Descriptor {
     }
   }
 
+  @Override
+  public boolean hasNoWriter(String name) throws IOException {
+    try (LinuxDescriptor file = openAt(name, 0)) {
+      return file.leaseError() == 0 && !file.isRemote();
+    }
+  }
+
   /// Like [#hasWriter(String)], for this file, which must be open only for reading.
   private boolean hasWriter() throws IOException {
+    return leaseError() == Libc.EAGAIN && !isRemote();
+  }
+
+  /// Takes and releases a read lease on this file, and returns 0 or the errno of the refusal.
+  private int leaseError() throws IOException {
     // By default, a broken lease raises SIGIO, which would end the process. SIGURG is ignored.
-    if (Libc.fcntl(number, F_SETSIG, SIGURG) < 0) {
-      return false;
-    }
-    if (Libc.fcntl(number, F_SETLEASE, F_RDLCK) < 0) {
-      return Libc.errno() == Libc.EAGAIN && !isRemote();
+    if (Libc.fcntl(number, F_SETSIG, SIGURG) < 0 || Libc.fcntl(number, F_SETLEASE, F_RDLCK) < 0) {
+      return Libc.errno();
     }
     check(Libc.fcntl(number, F_SETLEASE, F_UNLCK), "");
-    return false;
+    return 0;
   }
 
   /// Returns whether this is on FUSE, NFS, SMB or 9P, where leases and `syncfs` are unreliable.

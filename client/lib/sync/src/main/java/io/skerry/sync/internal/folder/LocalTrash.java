@@ -36,7 +36,8 @@ import java.util.regex.Pattern;
 /// directory that remains in `staging` needs recovery.
 ///
 /// `kept` is in the state directory. If `staging` is on another file system, a batch is copied
-/// instead, as soon as none of its files is open for writing.
+/// instead, as soon as none of its files is known to be open for writing. Unless the system can
+/// rule that out, [ReplacedOriginals] holds the files for as long as the copy is kept.
 final class LocalTrash {
   static final String STAGING = "staging";
   static final String KEPT = "kept";
@@ -65,11 +66,12 @@ final class LocalTrash {
   record Batch(String name, Descriptor directory) {}
 
   /// The directories that contain `staging` and `kept`, which may be the same.
-  record Places(Descriptor work, Descriptor state) {}
+  record Places(Descriptor work, Descriptor state, ReplacedOriginals originals) {}
 
   private final FolderTree tree;
   private final Descriptor work;
   private final Descriptor state;
+  private final ReplacedOriginals originals;
   private final FlushSet changed;
   private final String device;
   private final Consumer<String> notices;
@@ -87,13 +89,16 @@ final class LocalTrash {
     this.tree = tree;
     this.work = places.work();
     this.state = places.state();
+    this.originals = places.originals();
     this.changed = changed;
     this.device = device;
     this.notices = notices;
     try (Descriptor staging = work.openOrCreateDirectory(STAGING);
         Descriptor kept = state.openOrCreateDirectory(KEPT)) {
       staging.names().forEach(name -> unfinished.put(name, Set.of()));
-      for (String name : kept.names()) {
+      List<String> batches = new ArrayList<>(kept.names());
+      batches.addAll(originals.names());
+      for (String name : batches) {
         if (BATCH_NAME.matcher(name).matches()) {
           sizes.put(name, Long.parseLong(name.substring(name.lastIndexOf('_') + 1)));
         }
@@ -206,8 +211,16 @@ final class LocalTrash {
       if (hasWriter(batch)) {
         return false;
       }
-      copyToKept(name, batch);
+      boolean closed = hasNoWriter(batch);
+      String keptName = copyToKept(name, batch, closed);
       rescueEdited(batch, /* rehash= */ true);
+      if (!closed) {
+        try (Descriptor kept = state.openDirectory(KEPT);
+            Descriptor copy = kept.openDirectory(keptName)) {
+          originals.adopt(staging, name, copy, keptName);
+        }
+        return true;
+      }
       for (String file : batch.names()) {
         if (!file.startsWith(SETTLED)) {
           batch.remove(file);
@@ -225,7 +238,10 @@ final class LocalTrash {
   }
 
   /// Copies the smallest files up to the size limit, above which they would be evicted at once.
-  private void copyToKept(String name, Descriptor batch) throws IOException {
+  ///
+  /// @param closed whether the originals will be removed, so that only the copies take space
+  /// @return the name of the copy
+  private String copyToKept(String name, Descriptor batch, boolean closed) throws IOException {
     Map<String, Long> files = new HashMap<>();
     for (String file : batch.names()) {
       if (!file.startsWith(SETTLED)) {
@@ -240,6 +256,9 @@ final class LocalTrash {
         selected.add(file.getKey());
       }
     }
+    if (!closed) {
+      total = OVERHEAD_BYTES + files.values().stream().mapToLong(Long::longValue).sum();
+    }
     String keptName = name + "_" + total;
     try (Descriptor kept = state.openOrCreateDirectory(KEPT);
         Descriptor copy = withEviction(() -> kept.openOrCreateDirectory(keptName))) {
@@ -250,6 +269,7 @@ final class LocalTrash {
       kept.sync();
     }
     sizes.put(keptName, total);
+    return keptName;
   }
 
   private void copyOrDrop(Descriptor batch, String file, Descriptor copy) throws IOException {
@@ -460,12 +480,14 @@ final class LocalTrash {
   private int inspect(String batchName, boolean evict) {
     try (Descriptor kept = state.openOrCreateDirectory(KEPT)) {
       if (!kept.status(batchName).isDirectory()) {
+        originals.discard(batchName, it -> rescueEdited(it, /* rehash= */ true));
         sizes.remove(batchName);
         return 0;
       }
       try (Descriptor batch = kept.openDirectory(batchName)) {
         boolean remove = evict && !hasWriter(batch);
         int checked = rescueEdited(batch, remove);
+        checked += originals.visit(batch, batchName, it -> rescueEdited(it, remove), remove);
         if (remove) {
           for (String name : batch.names()) {
             batch.remove(name);
@@ -494,6 +516,17 @@ final class LocalTrash {
       }
     }
     return intents.size();
+  }
+
+  private static boolean hasNoWriter(Descriptor batch) throws IOException {
+    for (Displacement intent : Displacement.readIndex(batch)) {
+      for (String name : List.of(intent.removedName(), intent.exchangedName())) {
+        if (batch.status(name).isFile() && !batch.hasNoWriter(name)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   private static boolean hasWriter(Descriptor batch) throws IOException {

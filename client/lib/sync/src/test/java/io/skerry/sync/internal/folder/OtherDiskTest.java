@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A folder on another file system than its state directory.
 @ResourceLock(TestFolder.LOCK)
@@ -87,6 +88,54 @@ class OtherDiskTest {
       folder.endpoint.changes("");
       assertEquals(List.of("ab"), folder.conflictCopies("f"));
       assertEquals("", folder.shell(LEFT_IN_FOLDER));
+    }
+  }
+
+  /// @param isBlocked whether nothing can be stored beside the folder, as at the root of a disk
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateWriteIsKeptWhereWritersCannotBeDetected(boolean isBlocked) throws Exception {
+    if (isBlocked) {
+      Files.createFile(temp.resolve(".skerry-replaced-" + other.getFileName()));
+    }
+    try (TestFolder folder = open(DiskBackend.PORTABLE)) {
+      try (OutputStream deleted = Files.newOutputStream(folder.root.resolve("f"));
+          OutputStream replaced = Files.newOutputStream(folder.root.resolve("g"))) {
+        deleted.write('a');
+        replaced.write('c');
+        folder.apply("f", DELETE);
+        folder.apply("g", content("new"));
+        folder.reopen();
+        folder.endpoint.changes("");
+        assertEquals(isBlocked, !folder.shell(LEFT_IN_FOLDER).isEmpty());
+        deleted.write('b');
+        replaced.write('d');
+      }
+      folder.endpoint.changes("");
+      assertEquals(List.of("ab"), folder.conflictCopies("f"));
+      assertEquals(List.of("cd"), folder.conflictCopies("g"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "rm -r $state/kept/*",
+        "for b in $state/kept/* ../.skerry-replaced-*/*; do"
+            + " mv $b ${b%/*}/1999$(basename $b | cut -c5-); done"
+      })
+  void originalsGoWithTheirCopiesAfterALastCheck(String expire) throws Exception {
+    try (TestFolder folder = open(DiskBackend.PORTABLE)) {
+      try (OutputStream out = Files.newOutputStream(folder.root.resolve("f"))) {
+        out.write('a');
+        folder.apply("f", DELETE);
+        out.write('b');
+      }
+      folder.shell(expire);
+      folder.reopen();
+      folder.endpoint.changes("");
+      assertEquals(List.of("ab"), folder.conflictCopies("f"));
+      assertEquals("", folder.shell("ls $state/kept; find .. -name '.skerry-replaced-*'"));
     }
   }
 
