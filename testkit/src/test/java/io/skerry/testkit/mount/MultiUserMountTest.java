@@ -148,6 +148,9 @@ class MultiUserMountTest {
     assertEquals("all", run(dir, OTHER_UID, "", "cat common && echo more >> common"));
     assertEquals("all\nmore", run(dir, aliceUid, "", "cat common"));
     assertFails("Operation not permitted", run(dir, OTHER_UID, "", "chmod 600 common"));
+
+    assertHooksArePerUser(dir);
+
     String ownership = run(dir, OTHER_UID, "", "echo x > own; stat -c '%u %g' own");
     assertEquals(OTHER_UID + " " + OTHER_UID, ownership);
     assertEquals("no", run(dir, OTHER_UID, "", "test -r private || echo no"));
@@ -156,6 +159,16 @@ class MultiUserMountTest {
     assertFails("Permission denied", run(dir, 0, "", "cat private"));
     assertEquals(NOBODY_UID + "", run(dir, 0, "", "echo x > roots; stat -c %u roots"));
     assertFails("Operation not permitted", run(dir, 0, "", "chown 0 common"));
+  }
+
+  /// This namespace keeps no versions.
+  private void assertHooksArePerUser(Path dir) throws Exception {
+    String hooks = "umask 0; mkdir -p .git/hooks; cd .git/hooks; echo 1 >a; echo 2 >b; cat a b";
+    assertEquals("1\n2", run(dir, aliceUid, "", hooks));
+    assertFails("Permission denied", run(dir, OTHER_UID, "", "cat .git/hooks/a"));
+    assertEquals("3", run(dir, OTHER_UID, "", "cd .git/hooks; echo 3 >>b; echo 3 >c; cat c"));
+    assertFails("Permission denied", run(dir, aliceUid, "", "cat .git/hooks/b"));
+    assertEquals("1", run(dir, aliceUid, "", "cat .git/hooks/a && rm -r .git"));
   }
 
   private void assertFifosHavePermissions(Path dir) throws Exception {

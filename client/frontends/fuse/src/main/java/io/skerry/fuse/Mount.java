@@ -116,8 +116,8 @@ public final class Mount implements AutoCloseable {
                 MountPoint.userId(),
                 options.flags().contains(MountFlag.DEFAULT_PERMISSIONS))
             : CallerFileSystems.singleUser(found.site().files(), root.path(), MountPoint.userId());
-    RequestDispatcher dispatcher =
-        new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
+    var policies = new RequestDispatcher.Policies(options.lookahead(), options.readPolicy());
+    var dispatcher = new RequestDispatcher(skerry, callers, root, policies, log);
     Duration waitLimit = options.hard() ? ChronoUnit.FOREVER.getDuration() : timeout;
     var writeBack = new WriteBackCache(dispatcher.nodes(), waitLimit, log);
     var handlers = new Handlers(found.site(), dispatcher, writeBack);

@@ -1,8 +1,10 @@
 package io.skerry.fuse;
 
 import io.skerry.fuse.linux.MountFlag;
+import io.skerry.fuse.ops.ReadPolicy;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -24,6 +26,7 @@ import java.util.function.Consumer;
 ///   disables periodic commits
 /// @param hard whether the connection retries indefinitely, so that killed callers must be released
 ///   early
+/// @param readPolicy withholds files from callers who have permission to read them
 public record MountOptions(
     String path,
     String source,
@@ -34,7 +37,8 @@ public record MountOptions(
     long contentCacheBytes,
     boolean lookahead,
     Duration commitInterval,
-    boolean hard) {
+    boolean hard,
+    Optional<ReadPolicy> readPolicy) {
   /// Default thread count. Each thread uses two 1 MiB buffers and blocks during leader elections.
   public static final int DEFAULT_THREADS =
       Math.clamp(
@@ -82,7 +86,8 @@ public record MountOptions(
         0,
         true,
         DEFAULT_COMMIT_INTERVAL,
-        false);
+        false,
+        Optional.empty());
   }
 
   public MountOptions with(MountFlag flag) {
@@ -119,6 +124,10 @@ public record MountOptions(
     return copy(draft -> draft.hard = value);
   }
 
+  public MountOptions withReadPolicy(ReadPolicy value) {
+    return copy(draft -> draft.readPolicy = Optional.of(value));
+  }
+
   private MountOptions copy(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -132,7 +141,8 @@ public record MountOptions(
         draft.contentCacheBytes,
         draft.lookahead,
         draft.commitInterval,
-        draft.hard);
+        draft.hard,
+        draft.readPolicy);
   }
 
   /// A mutable copy of these options.
@@ -145,5 +155,6 @@ public record MountOptions(
     boolean lookahead = lookahead();
     Duration commitInterval = commitInterval();
     boolean hard = hard();
+    Optional<ReadPolicy> readPolicy = readPolicy();
   }
 }

@@ -2,8 +2,8 @@ package io.skerry.client;
 
 import java.time.Instant;
 
-/// One content in the history of a path. For content written while versions were disabled, the time
-/// and author are the file's mtime and owner.
+/// One content in the history of a path. For content that the owner or an administrator wrote while
+/// versions were disabled, the time and author are the file's mtime and owner.
 ///
 /// @param time server time of the last write to this content
 /// @param author name of the user who wrote it

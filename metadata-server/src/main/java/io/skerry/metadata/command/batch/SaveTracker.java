@@ -31,7 +31,7 @@ final class SaveTracker {
     for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
       if (row.orElse(null) instanceof Inode file
           && file.type() == FileType.REGULAR
-          && VersionRecorder.isActive(overlay, file.namespace())) {
+          && (isColleague(caller, file) || VersionRecorder.isActive(overlay, file.namespace()))) {
         files.add(file);
       }
     }
@@ -44,16 +44,25 @@ final class SaveTracker {
       Optional<Inode> previous =
           overlay.isNew(file) ? Optional.empty() : overlay.before(file.key());
       if (previous.isEmpty() || previous.get().version() != file.version()) {
-        LastWrite write = new LastWrite(caller.uid(), file.times().ctimeNanos(), writer.id());
+        boolean versioned = VersionRecorder.isActive(overlay, file.namespace());
+        LastWrite write =
+            new LastWrite(caller.uid(), file.times().ctimeNanos(), versioned ? writer.id() : 0);
         Inode written = file.withExtras(file.extras().withLastWrite(write));
         overlay.put(written);
         previous
+            .filter(_ -> versioned)
             .filter(old -> old.links() > 0 && file.links() > 0 && startsSave(writer, old, written))
             .ifPresent(old ->
                 new VersionRecorder(overlay, old.namespace(), write.nanos())
                     .keep(old, VersionName.of(old)));
       }
     }
+  }
+
+  /// Clients do not run a hook that somebody else has edited, so that is recorded without versions
+  /// too.
+  private static boolean isColleague(Caller caller, Inode file) {
+    return caller.uid() != file.ownership().uid() && !caller.superuser();
   }
 
   private static boolean startsSave(WritingSession writer, Inode previous, Inode written) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.model.file;
 
-/// Who wrote a file's current content, and when. Recorded only while file versions are enabled.
+/// Who wrote a file's current content, and when. While file versions are disabled, it is recorded
+/// only for ordinary users who write to a file of someone else.
 ///
 /// @param nanos server time, which unlike the mtime cannot be set by a client
 /// @param session the session whose further writes belong to the same save; 0 if it has ended

@@ -35,7 +35,8 @@ final class MountArguments {
           "hard",
           "soft",
           "writeback",
-          "nolookahead");
+          "nolookahead",
+          RepositoryReadPolicy.TRUST_OPTION);
   private static final List<String> VALUED =
       List.of("metrics", "staleness", "commit", "threads", "metadata_cache", "content_cache");
 
@@ -52,7 +53,7 @@ final class MountArguments {
       }
       options =
           switch (name) {
-            case "rw" -> options;
+            case "rw", RepositoryReadPolicy.TRUST_OPTION -> options;
             case "metrics" -> options; // see metricsAddress
             case "ro" -> options.with(MountFlag.READ_ONLY);
             case "noexec" -> options.with(MountFlag.NO_EXEC);

@@ -64,6 +64,8 @@ public final class MountCommand extends Subcommand {
             + " for fsync or close (default: 30s).",
         "writeback: in directories that this mount creates, commit new files in the background."
             + " Much faster for many small files, but only fsync and unmount guarantee durability.",
+        "trust_repositories: also read Git and Mercurial hooks and settings that other users wrote."
+            + " They can run commands as you.",
         "hard: wait indefinitely while the cluster is unreachable. Waiting programs can be killed.",
         "soft: fail requests with EIO after --timeout, but keep written data (default).",
         "metrics=[HOST:]PORT: serve Prometheus metrics at /metrics, without authentication (default"
@@ -104,6 +106,7 @@ public final class MountCommand extends Subcommand {
     MountOptions mountOptions = MountArguments.parse(remote.path(), options);
     Optional<HostPort> metricsAddress = MountArguments.metricsAddress(options);
     Path local = MountArguments.mountPoint(context(), dir);
+
     if (!foreground) {
       Path logFile = MountArguments.logFile(context(), log);
       new BackgroundMount(context(), logFile, local).start(path, options);
@@ -131,7 +134,7 @@ public final class MountCommand extends Subcommand {
         Mount mount =
             Mount.start(
                 skerry,
-                resolvedOptions(skerry, remote),
+                checkingRepositories(resolvedOptions(skerry, remote), local),
                 local,
                 config.callTimeout(),
                 this::logLine);
@@ -168,5 +171,11 @@ public final class MountCommand extends Subcommand {
 
   private void logLine(String line) {
     terminal().note(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+  }
+
+  private MountOptions checkingRepositories(MountOptions resolved, Path local) {
+    return options.contains(RepositoryReadPolicy.TRUST_OPTION)
+        ? resolved
+        : resolved.withReadPolicy(new RepositoryReadPolicy(local));
   }
 }

@@ -58,6 +58,7 @@ final class ContentOperations {
   /// before `open` returns, so the first request on the handle proves completion.
   private final Map<Long, Runnable> pendingInvalidations = new ConcurrentHashMap<>();
 
+  private final Map<Long, ReadGuard.Recheck> rechecks = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
   private volatile boolean directIoMmap;
 
@@ -137,7 +138,8 @@ final class ContentOperations {
     return handle != null && handle.writes();
   }
 
-  void open(RequestContext context, Node node, Operation.Open open, int thread, Reply reply)
+  /// Returns the ID of the new handle.
+  long open(RequestContext context, Node node, Operation.Open open, int thread, Reply reply)
       throws SkerryException, FuseException {
     if (node.type() != FileType.REGULAR) {
       throw new FuseException(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
@@ -157,10 +159,23 @@ final class ContentOperations {
             : openFiles.path(context.files(), node);
     OpenedFile file = openFiles.open(context.files(), node, path, reads, writes);
     Handle handle = Handle.of(file, context.files(), reads, writes, open.flags());
-    replyOpened(handle, thread, reply);
+    long handleId = replyOpened(handle, thread, reply);
     if (handle.mappableCount() > 0 && file.hasHoles()) {
       // the cached block count may show holes that a mapping fills
       reply.invalidateAttributesFirst(node.id());
+    }
+    return handleId;
+  }
+
+  /// Makes every read from a handle end with a check.
+  void recheckReads(long handleId, ReadGuard.Recheck recheck) {
+    rechecks.put(handleId, recheck);
+  }
+
+  private void recheck(long handleId) throws SkerryException, FuseException {
+    ReadGuard.Recheck recheck = rechecks.get(handleId);
+    if (recheck != null) {
+      recheck.run();
     }
   }
 
@@ -208,7 +223,7 @@ final class ContentOperations {
     };
   }
 
-  private void replyOpened(Handle handle, int thread, Reply reply)
+  private long replyOpened(Handle handle, int thread, Reply reply)
       throws SkerryException, FuseException {
     long handleId = reserveHandle();
     handles.put(handleId, handle);
@@ -229,6 +244,7 @@ final class ContentOperations {
     invalidation.ifPresent(done -> pendingInvalidations.put(handleId, done));
     int cacheFlag = invalidation.isEmpty() ? OpenFlags.FOPEN_KEEP_CACHE : 0;
     reply.opened(handleId, direct ? cacheFlag | OpenFlags.FOPEN_DIRECT_IO : cacheFlag);
+    return handleId;
   }
 
   void create(RequestContext context, Node parent, Operation.Create create, int thread, Reply reply)
@@ -309,11 +325,13 @@ final class ContentOperations {
     MemorySegment target = reply.reserve(Math.min(read.size(), MAX_READ_BYTES));
     if (read.direct()) {
       reply.advance(read(handle, read.offset(), target, _ -> {}));
+      recheck(read.handle());
       return;
     }
     Range range = new Range(read.offset(), read.offset() + target.byteSize());
     try (PageCacheState.Fill fill = handle.file().node().pages().beginFill(range, thread)) {
       reply.advance(read(handle, read.offset(), target, fill::markServed));
+      recheck(read.handle());
     }
   }
 
@@ -375,6 +393,7 @@ final class ContentOperations {
     locks.requireNotLost(source.file());
     locks.requireNotLost(target.file());
     reply.copied(RangeCopy.cloneRange(source.file(), target.file(), target.opener(), copy));
+    recheck(copy.handle());
   }
 
   void flush(Operation.Flush flush) throws SkerryException, FuseException {
@@ -466,6 +485,7 @@ final class ContentOperations {
 
   private void release(long handleId, Handle handle) throws SkerryException {
     handles.remove(handleId);
+    rechecks.remove(handleId);
     OpenedFile file = handle.file();
     file.node().addMappableHandles(-handle.mappableCount());
     try {

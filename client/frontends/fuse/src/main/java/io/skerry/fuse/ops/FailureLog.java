@@ -73,6 +73,12 @@ final class FailureLog {
     logRateLimited(lastFailed, ErrorCode.LOCKED, "refused, returned ENOLCK: " + printable(reason));
   }
 
+  /// Logs why the mount itself has refused to read a file with EACCES.
+  void logRefusedRead(String reason) {
+    logRateLimited(
+        lastFailed, ErrorCode.NOT_PERMITTED, "refused, returned EACCES: " + printable(reason));
+  }
+
   /// Logs an error that is not returned to any application.
   void logIgnored(String consequence, SkerryException failure) {
     logRateLimited(lastIgnored, failure.errorCode(), consequence + ": " + reason(failure));

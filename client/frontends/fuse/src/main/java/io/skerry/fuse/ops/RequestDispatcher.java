@@ -12,6 +12,7 @@ import io.skerry.fuse.prefetch.PrefetchedFiles;
 import io.skerry.fuse.prefetch.Prefetcher;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
+import io.skerry.fuse.protocol.OpenFlags;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.protocol.RequestHandler;
@@ -22,6 +23,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Dispatches FUSE requests to the operation handlers and maps their errors to errno values.
@@ -36,11 +38,17 @@ public final class RequestDispatcher implements RequestHandler {
   final CallerFileSystems callers;
   private final AccountIdCache accounts;
   private final FailureLog failures;
+  private final ReadGuard readGuard;
   final ContentOperations contents;
   private final EstaleRetryPins retryPins;
   final LocalChangeCounter changes = new LocalChangeCounter();
   private final KernelDentryLeases dentryLeases;
   final DirectoryOperations directories;
+
+  /// What the mount does beyond the requests that it receives.
+  ///
+  /// @param lookahead whether to prefetch during directory scans
+  public record Policies(boolean lookahead, Optional<ReadPolicy> reads) {}
 
   /// @param callers maps each caller to a file system view
   /// @param root the mounted directory
@@ -48,18 +56,19 @@ public final class RequestDispatcher implements RequestHandler {
       Skerry skerry,
       CallerFileSystems callers,
       FileStatus root,
-      boolean lookahead,
+      Policies policies,
       Consumer<String> log) {
     this.callers = callers;
-    nodes = new NodeTable(root);
+    nodes = new NodeTable(root, policies.reads().map(ReadPolicy::markers).orElse(Set.of()));
     PrefetchedFiles prefetched = new PrefetchedFiles();
-    Prefetcher prefetcher = new Prefetcher(nodes, prefetched, lookahead);
+    Prefetcher prefetcher = new Prefetcher(nodes, prefetched, policies.lookahead());
     openFiles = new OpenedFiles(nodes, prefetched, log);
     dentryLeases = new KernelDentryLeases(new LinuxScheduler(), log);
     accounts = new AccountIdCache(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
     directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
     retryPins = new EstaleRetryPins(nodes, openFiles);
+    readGuard = new ReadGuard(policies.reads(), nodes, callers, failures);
     contents = new ContentOperations(nodes, openFiles, prefetcher, retryPins, failures);
   }
 
@@ -182,7 +191,10 @@ public final class RequestDispatcher implements RequestHandler {
     ExtendedAttributes xattrs = new ExtendedAttributes(context, accounts, callers.ids().known());
     switch (operation) {
       case Operation.Lookup lookup -> lookUp(context, node, lookup, thread, reply);
-      case Operation.ReadLink _ -> names.readLink(node, reply);
+      case Operation.ReadLink _ -> {
+        var _ = readGuard.check(context, node);
+        names.readLink(node, reply);
+      }
       case Operation.MakeDirectory request -> names.makeDirectory(node, request, reply);
       case Operation.MakeSymbolicLink request -> names.makeSymbolicLink(node, request, reply);
       case Operation.MakeNode request -> names.makeNode(node, request, reply);
@@ -197,7 +209,13 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.ListExtendedAttributes list -> xattrs.list(node, list, reply);
       case Operation.SetExtendedAttribute set -> xattrs.set(node, set);
       case Operation.RemoveExtendedAttribute remove -> xattrs.remove(node, remove);
-      case Operation.Open open -> contents.open(context, node, open, thread, reply);
+      case Operation.Open open -> {
+        boolean reads = (open.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
+        Optional<ReadGuard.Recheck> recheck =
+            reads ? readGuard.check(context, node) : Optional.empty();
+        long handle = contents.open(context, node, open, thread, reply);
+        recheck.ifPresent(it -> contents.recheckReads(handle, it));
+      }
       case Operation.Create create -> contents.create(context, node, create, thread, reply);
       case Operation.CreateUnnamed create ->
           contents.createUnnamed(context, node, create, thread, reply);

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An inode that the kernel references by FUSE node ID. Its links and reference counts are modified
@@ -42,6 +43,9 @@ public final class Node {
   private @Nullable PageCacheState pages;
 
   private volatile Optional<NodeAttributes> reportedAttributes = Optional.empty();
+
+  /// Written under the lock of the table.
+  volatile Set<String> markers = Set.of();
 
   private int mappableHandles;
   private int walks;
@@ -157,6 +161,12 @@ public final class Node {
   /// Adjusts {@link #mappableHandles} when a handle is opened or released.
   public synchronized void addMappableHandles(int delta) {
     mappableHandles += delta;
+  }
+
+  /// Returns the table's marker names that this directory has or once had, as far as the kernel has
+  /// seen them. A removal does not count, because a program may already have acted on the name.
+  public Set<String> markers() {
+    return markers;
   }
 
   /// Returns the FUSE node ID.

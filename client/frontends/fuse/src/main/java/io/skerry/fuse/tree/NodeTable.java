@@ -10,12 +10,14 @@ import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node.Link;
 import io.skerry.proto.types.FileType;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 
 /// Maps FUSE node IDs to inodes and their current names. Directories are addressed by inode, so
 /// renames do not affect them; other nodes by parent directory and name. The table grows and
@@ -29,6 +31,7 @@ public final class NodeTable {
   static final int MAX_CACHED_LOOKUPS = 16_384;
 
   private final String rootPath;
+  private final Set<String> markerNames;
   private final Map<Long, Node> byId = new HashMap<>();
   private final Map<Long, Node> byInode = new HashMap<>();
   private final Map<Link, Node> byLink = new HashMap<>();
@@ -38,6 +41,12 @@ public final class NodeTable {
 
   /// @param root the mounted directory
   public NodeTable(FileStatus root) {
+    this(root, Set.of());
+  }
+
+  /// @param markerNames the names to record in [Node#markers]
+  public NodeTable(FileStatus root, Set<String> markerNames) {
+    this.markerNames = markerNames;
     rootPath = root.path();
     Node node = new Node(ROOT, root.inode(), FileType.DIRECTORY);
     node.lookups = 1;
@@ -201,6 +210,11 @@ public final class NodeTable {
     Node parent = byId.get(link.parent());
     if (parent != null) {
       parent.children++;
+      if (markerNames.contains(link.name()) && !parent.markers.contains(link.name())) {
+        Set<String> markers = new HashSet<>(parent.markers);
+        markers.add(link.name());
+        parent.markers = Set.copyOf(markers);
+      }
     }
   }
 

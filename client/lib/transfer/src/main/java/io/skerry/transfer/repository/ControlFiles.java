@@ -32,6 +32,36 @@ final class ControlFiles {
 
   private ControlFiles() {}
 
+  /// Tells which directories on a path are Git directories although their name is not `.git`.
+  interface GitDirectories {
+    /// @param index the position of the directory among the names of the path
+    boolean contains(int index) throws IOException;
+  }
+
+  /// Returns whether an entry can make neither program run a command, in any of the repositories
+  /// that it belongs to.
+  ///
+  /// @param path the names of the entry's ancestors, followed by its own
+  static boolean isInert(List<String> path, GitDirectories bare, Download entry)
+      throws IOException {
+    int last = path.size() - 1;
+    for (int at = 0; at < last; at++) {
+      List<String> inner = path.subList(at + 1, path.size());
+      boolean isWorktree =
+          at >= 2 && path.get(at - 1).equals("worktrees") && isGit(path.get(at - 2));
+      boolean matters =
+          entry.kind() == Download.Kind.LINK
+              || (entry.kind() == Download.Kind.FILE && isGitControl(inner));
+      if ((matters
+              && (isGit(path.get(at)) || bare.contains(at))
+              && !isInertInGit(inner, entry, isWorktree))
+          || (isMercurial(path.get(at)) && !isInertInMercurial(inner, entry))) {
+        return false;
+      }
+    }
+    return !(isGit(path.get(last)) || isMercurial(path.get(last))) || isInertRoot(entry);
+  }
+
   static boolean isGit(String name) {
     return name.contains("git") && GIT.matcher(name).matches();
   }
@@ -50,7 +80,7 @@ final class ControlFiles {
 
   /// Judges an entry that is called `.git` or `.hg`, which must not lead to another repository than
   /// that of a submodule.
-  static boolean isInertRoot(Download entry) throws IOException {
+  private static boolean isInertRoot(Download entry) throws IOException {
     return entry.kind() == Download.Kind.DIRECTORY || hasText(entry, SUBMODULE.asMatchPredicate());
   }
 
@@ -84,7 +114,7 @@ final class ControlFiles {
   }
 
   /// Judges an entry of `.hg`, where Mercurial keeps one link, to test the disk.
-  static boolean isInertInMercurial(List<String> names, Download entry) throws IOException {
+  private static boolean isInertInMercurial(List<String> names, Download entry) throws IOException {
     String path = String.join("/", names);
     if (entry.kind() != Download.Kind.FILE) {
       return entry.kind() == Download.Kind.DIRECTORY || path.matches("w?cache/checklink");

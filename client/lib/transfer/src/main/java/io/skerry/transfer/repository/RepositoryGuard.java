@@ -58,9 +58,6 @@ public final class RepositoryGuard {
     }
   }
 
-  /// A path relative to a directory that is the metadata of a repository.
-  private record Member(Directory repository, List<String> names) {}
-
   /// @param user locates the user's own settings
   public RepositoryGuard(ProcessEnvironment user) {
     this.user = user;
@@ -136,12 +133,21 @@ public final class RepositoryGuard {
   private boolean isInert(Path target, Download entry) throws IOException {
     String name = nameOf(target);
     Directory parent;
-    List<Member> members;
+    List<String> path = new ArrayList<>(List.of(name));
+    List<Boolean> isGit = new ArrayList<>();
     boolean completesRepository;
     synchronized (this) {
       expect(target);
       parent = parentOf(target);
-      members = members(parent, name, entry.kind());
+      for (Directory at = parent; at != null; at = at.parent()) {
+        isGit.add(0, isGit(at));
+        if (!isGit.get(0)
+            && entry.kind() != Download.Kind.DIRECTORY
+            && ControlFiles.isGitControl(path)) {
+          unchecked.add(at.key());
+        }
+        path.add(0, at.name());
+      }
       String key = parent.key() + name + "/";
       completesRepository =
           ControlFiles.MARKERS.contains(name)
@@ -154,41 +160,8 @@ public final class RepositoryGuard {
         return false;
       }
     }
-    for (Member member : members) {
-      if (!isInert(member, entry)) {
-        return false;
-      }
-    }
-    return (ControlFiles.isGit(name) || ControlFiles.isMercurial(name))
-        ? ControlFiles.isInertRoot(entry)
-        : !completesRepository || holdsOnlyInertEntries(parent, parent.real());
-  }
-
-  /// Returns the repositories that an entry belongs to, and updates [#unchecked] for the other
-  /// ancestors.
-  private List<Member> members(Directory parent, String name, Download.Kind kind) {
-    List<Member> members = new ArrayList<>();
-    List<String> names = new ArrayList<>(List.of(name));
-    for (Directory at = parent; at != null; at = at.parent()) {
-      if (isGit(at) || ControlFiles.isMercurial(at.name())) {
-        members.add(new Member(at, List.copyOf(names)));
-      } else if (kind != Download.Kind.DIRECTORY && ControlFiles.isGitControl(names)) {
-        unchecked.add(at.key());
-      }
-      names.add(0, at.name());
-    }
-    return members;
-  }
-
-  private boolean isInert(Member member, Download entry) throws IOException {
-    Directory repository = member.repository();
-    boolean isGit;
-    synchronized (this) {
-      isGit = isGit(repository);
-    }
-    return (!isGit || ControlFiles.isInertInGit(member.names(), entry, repository.isWorktree()))
-        && (!ControlFiles.isMercurial(repository.name())
-            || ControlFiles.isInertInMercurial(member.names(), entry));
+    return ControlFiles.isInert(path, isGit::get, entry)
+        && (!completesRepository || holdsOnlyInertEntries(parent, parent.real()));
   }
 
   /// Checks what an ordinary directory has received before it becomes a repository.
