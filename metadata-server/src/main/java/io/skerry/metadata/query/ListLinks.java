@@ -3,6 +3,7 @@ package io.skerry.metadata.query;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.NamespaceRole;
@@ -23,8 +24,12 @@ public record ListLinks(Caller caller, Namespace namespace, List<Credential> lin
             || Permissions.hasRole(caller, namespace, NamespaceRole.READER);
     List<Entry> entries = new ArrayList<>();
     for (Credential link : links) {
+      Optional<LinkLocation> location = LinkLocation.find(state, namespace.id(), link);
+      if (location.isEmpty() && LinkScope.areBound(state, namespace.id())) {
+        continue; // it has ended, although its credential is not revoked yet
+      }
       Optional<String> path =
-          LinkLocation.find(state, namespace.id(), link)
+          location
               .filter(it -> member && it.isVisibleTo(state, caller))
               .map(it -> it.path(namespace));
       boolean revocable =

@@ -50,6 +50,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -193,7 +194,9 @@ class StagedFilesTest {
               condition,
               mtime,
               OptionalInt.empty(),
-              Optional.empty()));
+              Optional.empty(),
+              Restrictions.NONE,
+              false));
     }
 
     Outcome replace() {

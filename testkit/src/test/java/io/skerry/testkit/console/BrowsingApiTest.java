@@ -259,7 +259,7 @@ class BrowsingApiTest {
       assertEquals(0644, files.stat(to.path("unshared/granted/file")).mode());
     }
     assertEquals(1, done(alice, true, source, item(alice, other.write("plain", "text"))));
-    assertTrue(files.stat(source + "/plain").hasAcl());
+    assertFalse(files.stat(source + "/plain").isPrivate());
   }
 
   @Test

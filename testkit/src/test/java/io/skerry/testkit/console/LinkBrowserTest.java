@@ -1,20 +1,25 @@
 package io.skerry.testkit.console;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.openqa.selenium.By;
 
 @Tag("e2e")
 @Requires(Requires.Feature.BROWSER)
@@ -69,6 +74,38 @@ class LinkBrowserTest {
       alice.post("/api/links/revoke", Map.of("id", id)).ok();
       await().until(() -> reloadShows(browser, "This link does not work"));
       browser.screenshot("link-revoked");
+    }
+  }
+
+  @Test
+  void aNewVersionKeepsALinkOnlyOnRequest(
+      LocalCluster cluster, Browser browser, @TempDir Path local) throws IOException {
+    try (var _ = new TestSharedConsole(cluster);
+        TestConsole alice = new TestConsole(cluster, "alice")) {
+      TestNamespace tree = TestNamespace.create(cluster, "link-versions", alice);
+      String file = tree.write("offer.txt", "first");
+      tree.files().setMode(tree.write("notes.txt", "own"), 0600);
+      tree.files().shares().add(file, "user:bob", NamespaceRole.READER, _ -> {});
+      tree.files().shares().createLink(file, Duration.ZERO, "", "");
+      browser.signIn(alice);
+      browser.open("files?path=/" + tree.name());
+      browser.awaitRow("notes.txt", "Private");
+      browser.awaitRow("offer.txt", "Shared", "Public link");
+      browser.open("files?path=" + file);
+      for (String choice : List.of("Replace and keep links", "Replace")) {
+        browser.awaitText("Upload new version");
+        String text = "Content after " + choice.length();
+        Path chosen = Files.writeString(local.resolve(choice), text);
+        browser
+            .driver()
+            .findElement(By.cssSelector("input[type=file]"))
+            .sendKeys(chosen.toString());
+        browser.awaitText("Replacing a file ends its public link");
+        browser.inspect("link-replace");
+        browser.click(choice);
+        browser.awaitText(text);
+        assertEquals(choice.equals("Replace") ? 0 : 1, tree.files().shares().links(file).size());
+      }
     }
   }
 

@@ -162,8 +162,8 @@ abstract class NioFeatures extends NioChannels {
       Map<String, Object> environment = Map.of("config", config, "site", "a");
       try (FileSystem here = FileSystems.newFileSystem(URI.create("skerry://here"), environment)) {
         assertTrue(Files.isDirectory(here.getPath("/demo")));
-        assertThrows(
-            AccessDeniedException.class, () -> Files.createFile(here.getPath("/demo/of-bob")));
+        Path inAlices = here.getPath(root().resolve("of-bob").toString());
+        assertThrows(AccessDeniedException.class, () -> Files.createFile(inAlices));
       }
       IOException unknown =
           assertThrows(

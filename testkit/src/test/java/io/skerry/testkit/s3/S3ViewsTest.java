@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.AclEntry;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Restrictions;
 import io.skerry.client.Skerry;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.admin.NamespaceSpec;
@@ -159,6 +162,94 @@ class S3ViewsTest {
       put(bobs, "c/by-bob", "three");
       Contents.overwrite(files, team + "/c/by-bob", "four!".getBytes(UTF_8));
       assertEquals("four!", get(bobs, "c/by-bob"));
+    }
+  }
+
+  private void copyInParts(String sourceBucket, String source, String target) {
+    String id = s3.createMultipartUpload(it -> it.bucket(bucket).key(target)).uploadId();
+    String first =
+        s3.uploadPart(
+                it -> it.bucket(bucket).key(target).uploadId(id).partNumber(1),
+                RequestBody.fromBytes(new byte[5 << 20]))
+            .eTag();
+    String second =
+        s3.uploadPartCopy(it ->
+                it.sourceBucket(sourceBucket)
+                    .sourceKey(source)
+                    .destinationBucket(bucket)
+                    .destinationKey(target)
+                    .uploadId(id)
+                    .partNumber(2))
+            .copyPartResult()
+            .eTag();
+    s3.completeMultipartUpload(it ->
+        it.bucket(bucket)
+            .key(target)
+            .uploadId(id)
+            .multipartUpload(upload ->
+                upload.parts(
+                    CompletedPart.builder().partNumber(1).eTag(first).build(),
+                    CompletedPart.builder().partNumber(2).eTag(second).build())));
+  }
+
+  @Test
+  void aCopyWithholdsWhatItsSourceAndItsDirectoriesDo() throws IOException {
+    String elsewhere =
+        new BucketExports(alice)
+            .export(files.createDirectory("/demo/" + bucket, 0700).path(), TestGateway.uniqueName())
+            .name();
+    files.shares().add(root, "user:bob", NamespaceRole.READER, _ -> {});
+    try (S3Client bobs = gateway.client(gateway.newKey("bob"))) {
+      for (String from : List.of(bucket, elsewhere)) {
+        String directory = from.equals(bucket) ? root : "/demo/" + bucket;
+        files.createDirectory(directory + "/hidden", 0700);
+        List<String> keys = List.of("open", "private", "excluding", "hidden/file");
+        for (String key : keys) {
+          Contents.write(files, directory + "/" + key, new byte[1]);
+        }
+        files.setMode(directory + "/private", 0600);
+        var excludingBob =
+            new Restrictions(false, List.of(new AclEntry(AclEntry.Tag.USER, "bob", 0)));
+        files
+            .attributes()
+            .setAcl(
+                directory + "/excluding", excludingBob.applyTo(EntryAttributes.ofMode(0644)).acl());
+        for (String key : keys) {
+          String copy = "copies/" + from + "/" + key;
+          put(s3, copy + "-existing", "old");
+          copy(s3, from, key, copy);
+          copy(s3, from, key, copy + "-existing");
+          copyInParts(from, key, copy + "-parts");
+          for (String target : List.of(copy, copy + "-existing", copy + "-parts")) {
+            if (key.equals("open")) {
+              assertFalse(get(bobs, target).isEmpty());
+            } else {
+              assertDenied(() -> get(bobs, target));
+            }
+          }
+        }
+      }
+      assertEquals(List.of(), keys(bobs, "hidden"));
+      assertTrue(keys(bobs, "").contains("open"));
+    }
+    copy(s3, bucket, "hidden/file", "hidden/renamed");
+    assertFalse(files.stat(root + "/hidden/renamed").isPrivate());
+  }
+
+  @Test
+  void theGranteeOfOneFileReadsAndReplacesIt() throws IOException {
+    put(s3, "d/shared", "one");
+    put(s3, "d/other", "one");
+    files.shares().add(root + "/d/shared", "user:bob", NamespaceRole.WRITER, _ -> {});
+    try (S3Client bobs = gateway.client(gateway.newKey("bob"))) {
+      assertEquals(List.of("d/shared"), keys(bobs, ""));
+      for (String text : List.of("two", "large".repeat(100_000))) {
+        put(bobs, "d/shared", text);
+        assertEquals(text, get(bobs, "d/shared"));
+      }
+      assertDenied(() -> get(bobs, "d/other"));
+      assertDenied(() -> put(bobs, "d/new", "x"));
+      assertDenied(() -> bobs.deleteObject(it -> it.bucket(bucket).key("d/shared")));
     }
   }
 

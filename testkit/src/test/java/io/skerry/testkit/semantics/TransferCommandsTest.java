@@ -101,7 +101,7 @@ class TransferCommandsTest {
     skerry("put -f f @");
     skerry("setfacl -m u:4242:rw @/f");
     skerry("get --numeric-ids @/f g");
-    assertTrue(warnings("put --numeric-ids g @").contains("skerry user create NAME --uid 4242"));
+    skerry("put --numeric-ids g @");
     assertTrue(skerry("getfacl @/g").contains("user:4242:rw-\ngroup::---\nmask::rw-\nother::---"));
   }
 
@@ -182,15 +182,12 @@ class TransferCommandsTest {
     return result.err();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"022", "077"})
-  void membersEditEachOthersCopiesUnderADefaultAcl(String umask) throws Exception {
+  @Test
+  void membersEditEachOthersCopiesUnderADefaultAcl() throws Exception {
     shareWithBob();
     shell(
-        "umask "
-            + umask
-            + "; mkdir -p t/d; echo a >t/d/f; echo b >t/run; chmod u+x t/run; head -c 5M /dev/zero"
-            + " >t/large");
+        "umask 022; mkdir -p t/d; echo a >t/d/f; echo b >t/run; chmod u+x t/run; head -c 5M"
+            + " /dev/zero >t/large");
     skerry("put -r t @");
     skerry("cp -r --reflink @/t @/u");
     String modes = "stat -c %U:%a @/t @/t/d @/t/d/f @/t/run @/t/large @/u/d/f";
@@ -210,7 +207,7 @@ class TransferCommandsTest {
   }
 
   @Test
-  void sharedCopiesKeepRestrictionsOrWarn() throws Exception {
+  void copiesUnderADefaultAclKeepRestrictions() throws Exception {
     shareWithBob();
     shell("echo a >f");
     skerry("put f @");
@@ -219,9 +216,11 @@ class TransferCommandsTest {
     assertFails("Permission denied", "--as bob cat @/denied");
     assertFails("Permission denied", "--as bob put -f f @/denied");
     skerry("put f @/open");
-    assertTrue(warnings("cp -f @/f @/open").contains("keeps its permissions"));
+    skerry("cp -f @/f @/open");
+    assertFails("Permission denied", "--as bob cat @/open");
     skerry("chmod 600 @/open");
-    assertTrue(warnings("cp @/open @/opened").contains("is private (mode 600)"));
+    skerry("cp @/open @/copied");
+    assertEquals("600", skerry("stat -c %a @/copied"));
     skerry("put -f f @/open");
     assertEquals("600", skerry("stat -c %a @/open"));
     skerry("--as admin cp --owners @/open @/exact");

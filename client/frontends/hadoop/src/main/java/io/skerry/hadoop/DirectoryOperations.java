@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
+import org.apache.hadoop.security.AccessControlException;
 
 /// Lists, creates and deletes directory entries with Hadoop semantics. All paths are cluster paths.
 final class DirectoryOperations {
@@ -26,6 +27,7 @@ final class DirectoryOperations {
   /// Lists a directory lazily. For a file, returns the file itself.
   Iterator<FileStatus> list(String path) throws IOException {
     try {
+      CopyTracker.listing(files, path);
       return files.list(path).iterator();
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
@@ -38,6 +40,7 @@ final class DirectoryOperations {
   /// Like {@link #list}, but fetches all entries.
   List<FileStatus> listAll(String path) throws IOException {
     try {
+      CopyTracker.listing(files, path);
       DirectoryListing listing = files.list(path);
       return listing.toList();
     } catch (SkerryException e) {
@@ -49,13 +52,27 @@ final class DirectoryOperations {
   }
 
   FileStatus status(String path) throws IOException {
+    CopyTracker.lookingUp(path);
     return HadoopExceptions.call(() -> files.stat(path, LinkPolicy.FOLLOW));
+  }
+
+  /// Checks permissions, following symbolic links. Only the server knows the shares and roles.
+  void access(String path, int permissions) throws IOException {
+    String real =
+        HadoopExceptions.call(
+            () -> files.stat(path).isSymbolicLink() ? files.realPath(path) : path);
+    if (!real.equals("/")) {
+      HadoopExceptions.call(() -> files.access(real, permissions));
+    } else if ((permissions & 2) != 0) {
+      throw new AccessControlException("/: only an administrator can create namespaces");
+    }
   }
 
   /// Creates a directory and any missing parents. Fails if a path component is a file.
   void makeDirectories(String path, int mode, int umask) throws IOException {
     try {
       files.createDirectories(path, mode, umask);
+      CopyTracker.createdDirectory(files, path);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND
           && e.path().equals('/' + ClusterPaths.namespace(path))) {

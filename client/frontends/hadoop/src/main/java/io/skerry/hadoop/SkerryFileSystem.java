@@ -1,8 +1,6 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.FileAcls;
 import io.skerry.client.LinkPolicy;
-import io.skerry.client.admin.UserAccount;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -574,25 +572,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public void access(Path path, FsAction action) throws IOException {
     String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
-    io.skerry.client.FileStatus status = cluster().directories().status(file);
-    boolean impersonating = cluster().connection().isImpersonating();
-    if (status.isHistory() || impersonating) {
-      // Only the server knows the present permissions, and those of a proxy user.
-      HadoopExceptions.call(() -> cluster().files().access(file, AclMapper.toBits(action)));
-    }
-    boolean allowed =
-        impersonating
-            || HadoopExceptions.call(() -> {
-              FileAcls acls =
-                  status.hasAcl()
-                      ? cluster().files().attributes().acl(file)
-                      : new FileAcls(status, List.of(), List.of());
-              UserAccount caller = cluster().connection().admin().whoAmI();
-              return acls.allows(caller, AclMapper.toBits(action));
-            });
-    if (!allowed) {
-      throw new AccessControlException(path + ": permission denied for " + action);
-    }
+    cluster().directories().access(file, AclMapper.toBits(action));
   }
 
   @Override

@@ -239,6 +239,7 @@ final class SkerryInputStream extends FSInputStream
   public void close() throws IOException {
     if (!closed) {
       closed = true;
+      CopyTracker.closed();
       reader.close();
       unbuffer();
     }

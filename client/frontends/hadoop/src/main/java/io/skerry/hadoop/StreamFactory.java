@@ -2,6 +2,7 @@ package io.skerry.hadoop;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
@@ -27,6 +28,12 @@ final class StreamFactory {
 
   FSDataInputStream open(String path, ReadPolicy policy) throws IOException {
     FileReader reader = HadoopExceptions.call(() -> files.open(path));
+    try {
+      CopyTracker.opened(files, reader.status());
+    } catch (SkerryException e) {
+      reader.close();
+      throw HadoopExceptions.of(e);
+    }
     return new FSDataInputStream(new SkerryInputStream(owner, reader, policy));
   }
 
@@ -66,19 +73,21 @@ final class StreamFactory {
 
   /// Overwrites an existing file in place, unless it is more widely readable than the requested
   /// mode. Such a file is deleted first, as HDFS always does, so the new data gets a new owner and
-  /// encryption key.
+  /// encryption key. In a share, only a request for a private file does that.
   private FSDataOutputStream createStream(String path, CreateOptions options) throws IOException {
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       FileWriter writer = files.create(path, options);
       int mode = writer.status().mode();
-      int extraReadBits = mode & READ_BY_OTHERS & ~(options.mode() & ~options.umask());
-      if (extraReadBits != 0
-          && (writer.status().hasAcl()
-              || files.attributes().defaultAcl(parent(path)).isPresent())) {
-        extraReadBits &= ~options.mode(); // an ACL replaces the umask
-      }
-      if (extraReadBits == 0) {
-        return wrap(writer, 0);
+      int extraReadBits;
+      try {
+        extraReadBits = options.mayExist() ? extraReadBits(path, writer.status(), options) : 0;
+        if (extraReadBits == 0) {
+          CopyTracker.createdFile(files, path);
+          return wrap(writer, 0);
+        }
+      } catch (SkerryException e) {
+        writer.abort();
+        throw e;
       }
       writer.abort();
       try {
@@ -96,6 +105,22 @@ final class StreamFactory {
     }
     throw new PathIOException(
         path, "another client repeatedly recreates the file with broader read permissions");
+  }
+
+  private int extraReadBits(String path, FileStatus file, CreateOptions options)
+      throws SkerryException {
+    int readable = file.mode() & READ_BY_OTHERS;
+    if ((options.mode() & 077) == 0) {
+      return file.isPrivate() ? readable : READ_BY_OTHERS;
+    }
+    int extra = readable & ~(options.mode() & ~options.umask());
+    if (extra == 0 || file.hasShares() || files.shares().isShared(path)) {
+      return 0;
+    }
+    // An ACL replaces the umask.
+    return file.hasAcl() || files.attributes().defaultAcl(parent(path)).isPresent()
+        ? extra & ~options.mode()
+        : extra;
   }
 
   private static String parent(String path) {

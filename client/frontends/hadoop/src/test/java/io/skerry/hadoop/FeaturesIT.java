@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.apache.hadoop.conf.Configuration;
@@ -33,6 +34,8 @@ import org.apache.hadoop.fs.FileContext;
 import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.FsShell;
 import org.apache.hadoop.fs.InvalidPathHandleException;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Options;
@@ -47,6 +50,8 @@ import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.AccessControlException;
+import org.apache.hadoop.tools.DistCp;
+import org.apache.hadoop.tools.DistCpOptions;
 import org.apache.hadoop.util.CrcComposer;
 import org.apache.hadoop.util.DataChecksum;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +111,40 @@ final class FeaturesIT {
       assertArrayEquals(text("old"), read(file));
     }
     assertArrayEquals(text("newer"), read(file));
+  }
+
+  @Test
+  void copiesOfAPrivateEntryArePrivate() throws Exception {
+    Path tree = write("tree/open", text("x")).getParent();
+    files.setPermission(write("tree/secret", text("x")), new FsPermission((short) 0600));
+    files.setPermission(
+        write("tree/closed/file", text("x")).getParent(), new FsPermission((short) 0700));
+    files.modifyAclEntries(
+        write("tree/excluding", text("x")), AclEntry.parseAclSpec("user:bob:---", true));
+
+    FileUtil.copy(files, tree, files, new Path(DIR, "util"), false, files.getConf());
+    assertEquals(
+        0, new FsShell(files.getConf()).run(new String[] {"-cp", tree.toString(), DIR + "/shell"}));
+
+    Path distcp = new Path(DIR, "distcp");
+    files.mkdirs(distcp);
+    new DistCp(files.getConf(), new DistCpOptions.Builder(List.of(tree), distcp).build()).execute();
+    assertEquals(
+        0600, files.getFileStatus(new Path(distcp, "tree/secret")).getPermission().toShort());
+
+    for (String copy : List.of("util", "shell")) {
+      Map<String, Integer> modes = Map.of("open", 0644, "secret", 0600, "closed", 0700, "", 0755);
+      for (Map.Entry<String, Integer> entry : modes.entrySet()) {
+        Path path = new Path(DIR, copy + "/" + entry.getKey());
+        assertEquals(
+            entry.getValue(), files.getFileStatus(path).getPermission().toShort(), path::toString);
+      }
+      assertTrue(
+          files
+              .getAclStatus(new Path(DIR, copy + "/excluding"))
+              .toString()
+              .contains("user:bob:---"));
+    }
   }
 
   @Test

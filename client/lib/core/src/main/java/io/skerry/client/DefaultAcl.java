@@ -21,9 +21,11 @@ public record DefaultAcl(List<AclEntry> entries) {
     return directory || (sourceMode & 0100) != 0 ? 0777 : 0666;
   }
 
-  /// Returns whether `mode` lets others read a source that is more private than its umask made it.
-  public static boolean exposes(int mode, int sourceMode, int umask) {
-    return (mode & READ_BY_OTHERS & ~sourceMode & ~umask) != 0;
+  /// Like [#creationMode(int, boolean)], without the classes that cannot read the source although
+  /// its umask would let them.
+  public static int creationMode(int sourceMode, boolean directory, int umask) {
+    int withheld = READ_BY_OTHERS & ~sourceMode & ~umask;
+    return creationMode(sourceMode, directory) & ~(withheld | withheld >> 1 | withheld >> 2);
   }
 
   /// Returns the mode and access ACL of an entry that is created with `mode`, as in `acl(5)`.

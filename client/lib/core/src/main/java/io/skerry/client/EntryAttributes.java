@@ -73,6 +73,17 @@ public record EntryAttributes(
         false);
   }
 
+  /// Returns whether the owning group and others get no permission.
+  public boolean isOwnerOnly() {
+    return (mode & 07) == 0
+        && ((mode & 070) == 0
+            || (acl.stream()
+                    .anyMatch(it ->
+                        it.tag() == AclEntry.Tag.OWNING_GROUP
+                            && (it.permissions() & mode >> 3) == 0)
+                && acl.stream().anyMatch(it -> it.tag() == AclEntry.Tag.MASK)));
+  }
+
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
     return new EntryAttributes(

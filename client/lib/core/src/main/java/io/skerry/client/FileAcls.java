@@ -20,8 +20,8 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
     defaults = List.copyOf(defaults);
   }
 
-  /// Evaluates the mode bits and access ACL locally, by the server's rules. The result is advisory:
-  /// the server checks each operation again.
+  /// Evaluates the mode bits and access ACL locally, by the server's rules. Shares and roles are
+  /// not considered; [FileSystem#access] gives the complete answer.
   ///
   /// @param caller the user to check
   /// @param permissions bit mask: read 4, write 2, execute 1

@@ -64,6 +64,12 @@ public interface FileAttributes {
     return file.hasAcl() ? acl(file.path()).modeWithoutAcl() : file.mode();
   }
 
+  /// Returns what a copy of a file must withhold. Sends a request only if the file has an ACL.
+  default Restrictions restrictions(FileStatus file) throws SkerryException {
+    return Restrictions.of(
+        file.isPrivate(), file.mode(), file.hasAcl() ? acl(file.path()).access() : List.of());
+  }
+
   /// Replaces the access ACL.
   ///
   /// @param entries the new ACL; empty removes the named entries and leaves the mode bits unchanged

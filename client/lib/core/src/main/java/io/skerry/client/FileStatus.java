@@ -32,6 +32,7 @@ import java.util.Optional;
 /// @param isPrivate whether the owner deliberately gave the owning group and others no permission.
 ///   Shares and links of the directories above do not apply to a private entry, and its copies must
 ///   be private too. An owner-only mode that a umask caused does not count
+/// @param hasShares whether the entry itself is shared, as opposed to a directory above it
 public record FileStatus(
     String path,
     String name,
@@ -54,7 +55,8 @@ public record FileStatus(
     boolean hasXattrs,
     long holeBytes,
     long aclId,
-    boolean isPrivate) {
+    boolean isPrivate,
+    boolean hasShares) {
   /// Creates a status that is private if its mode is owner-only.
   public FileStatus(
       String path,
@@ -100,7 +102,8 @@ public record FileStatus(
         hasXattrs,
         holeBytes,
         aclId,
-        (mode & 077) == 0);
+        (mode & 077) == 0,
+        false);
   }
 
   /// The unit of [#blocks], in bytes.

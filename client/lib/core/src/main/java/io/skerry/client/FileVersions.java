@@ -31,10 +31,12 @@ public interface FileVersions {
   FileReader open(String path, String id) throws SkerryException;
 
   /// Atomically makes a version the current content, under a new ID and without copying data. The
-  /// replaced content becomes a version, and the file keeps its owner and permissions.
+  /// replaced content becomes a version, and the file keeps its owner, permissions and share links.
+  /// It also gets the [Restrictions] that the version has.
   ///
   /// A deleted file gets the owner, permissions and extended attributes that it last had or, if the
-  /// caller may not assign those, is private to the caller. Missing directories get mode 0700.
+  /// caller may not assign those, is accessible only to the caller and the members of its shares.
+  /// Missing directories are private.
   ///
   /// @param id a [VersionStatus#id]
   /// @return the status of the restored file

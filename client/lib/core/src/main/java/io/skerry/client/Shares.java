@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,18 @@ public interface Shares {
 
   /// Like [#list], without the shares below the path. Its cost does not depend on other shares.
   List<ShareStatus> covering(String path) throws SkerryException;
+
+  /// Returns whether an entry or a directory above it has a share that the caller can see.
+  default boolean isShared(String path) throws SkerryException {
+    try {
+      return !covering(path).isEmpty();
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED && e.errorCode() != ErrorCode.ROLE_REFUSED) {
+        throw e;
+      }
+      return false;
+    }
+  }
 
   /// Lists the shares of all namespaces that name the caller or one of the caller's groups, sorted
   /// by path.

@@ -50,6 +50,15 @@ public interface StagedFile extends Closeable {
   ///   conditional and its entry has changed
   FileStatus publish(EntryAttributes attributes, boolean replace) throws SkerryException;
 
+  /// Declares that the data derives from an entry with these restrictions. `replace` then adds them
+  /// to the existing file in the same atomic step, and fails with NOT_PERMITTED if that would
+  /// change another user's file. For [#publish], use [Restrictions#applyTo].
+  void restrictOnReplace(Restrictions restrictions);
+
+  /// Declares that the data is that of another file, and not an edit of the existing one. `replace`
+  /// then ends that file's share links in the same atomic step, as [#publish] always does.
+  void endLinksOnReplace();
+
   /// Like [#replace(FileStatus, Optional)], with the current time as the modification time.
   default FileStatus replace(FileStatus expected) throws SkerryException {
     return replace(expected, Optional.empty());

@@ -24,6 +24,12 @@ public final class Umask {
     return PROCESS;
   }
 
+  /// Returns whether a umask alone makes a new entry owner-only, in which case such a mode does not
+  /// show that the entry is private.
+  public static boolean isOwnerOnly(int umask, boolean directory) {
+    return ((directory ? 077 : 066) & ~umask) == 0;
+  }
+
   /// The system call would change the value for other threads.
   static int read(OperatingSystem system) {
     return switch (system) {

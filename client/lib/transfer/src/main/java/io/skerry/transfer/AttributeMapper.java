@@ -5,6 +5,7 @@ import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
+import io.skerry.client.Restrictions;
 import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Entry;
@@ -60,21 +61,53 @@ final class AttributeMapper {
   }
 
   /// @param directory the [Store#inheritance] of the copy's directory
+  /// @param imposed restrictions beyond those of the source
   /// @param warnings told about intentional differences
   /// @param losses told about an ACL that cannot be translated
   EntryAttributes forCopyOf(
-      Entry source, Optional<EntryAttributes> directory, Losses warnings, Losses losses)
+      Entry source,
+      Optional<EntryAttributes> directory,
+      Restrictions imposed,
+      Losses warnings,
+      Losses losses)
       throws IOException {
     EntryAttributes own = source.attributes(warnings);
-    if (directory.isEmpty() || source.isSymbolicLink()) {
+    if (source.isSymbolicLink()) {
       return withoutInheritance(source, own, warnings, losses);
     }
-    DefaultAcl defaults = new DefaultAcl(withIds(directory.get().defaultAcl()));
+    Restrictions restrictions = restrictions(own).and(imposed);
+    EntryAttributes result =
+        directory.isEmpty() || restrictions.isPrivate()
+            ? withoutInheritance(source, own, warnings, losses)
+            : inherited(source, own, directory.get(), warnings);
+    return to.supportsShares() ? restrictions.applyTo(result) : result;
+  }
+
+  /// Returns the attributes that a copy gets where nothing else applies, for a comparison.
+  EntryAttributes forCopyOf(Entry source, Restrictions imposed) throws IOException {
+    return forCopyOf(source, Optional.empty(), imposed, IGNORE, IGNORE);
+  }
+
+  /// Returns the restrictions of an entry of the source store, with the target's IDs.
+  Restrictions restrictions(EntryAttributes own) throws IOException {
+    Restrictions all = Restrictions.of(own);
+    return new Restrictions(all.isPrivate(), known(all.exclusions()));
+  }
+
+  /// Returns the restrictions of an entry of the target store, with IDs.
+  Restrictions restrictionsOfCopy(EntryAttributes actual) throws IOException {
+    return Restrictions.of(actual.withAcls(withIds(actual.acl()), List.of()));
+  }
+
+  private EntryAttributes inherited(
+      Entry source, EntryAttributes own, EntryAttributes directory, Losses warnings)
+      throws IOException {
+    DefaultAcl defaults = new DefaultAcl(withIds(directory.defaultAcl()));
+    int umask = own.fromUmask() ? 077 : from.umask();
     EntryAttributes inherited =
         defaults
             .restrictedBy(known(own.acl()))
-            .inherit(DefaultAcl.creationMode(own.mode(), source.isDirectory()));
-    warnIfExposed(source, inherited.mode(), warnings);
+            .inherit(DefaultAcl.creationMode(own.mode(), source.isDirectory(), umask));
     // Grants are the default ACL's to decide, so only a denial can be lost.
     warnOfDropped(
         source,
@@ -83,33 +116,9 @@ final class AttributeMapper {
     EntryAttributes result = own.withOwners(Optional.empty(), Optional.empty());
     return source.isDirectory()
         ? result
-            .withMode(inherited.mode() | (own.mode() & STICKY) | (directory.get().mode() & SETGID))
+            .withMode(inherited.mode() | (own.mode() & STICKY) | (directory.mode() & SETGID))
             .withAcls(inherited.acl(), defaults.restrictedBy(known(own.defaultAcl())).entries())
         : result.withMode(inherited.mode()).withAcls(inherited.acl(), List.of());
-  }
-
-  /// Reports how a shared entry that keeps its permissions is more open than its source.
-  void warnIfWider(Entry source, Entry shared, Losses warnings) throws IOException {
-    warnIfExposed(source, shared.mode(), warnings);
-    List<AclEntry> own = known(source.attributes(IGNORE).acl());
-    if (!own.isEmpty()) {
-      DefaultAcl kept = new DefaultAcl(withIds(shared.attributes(IGNORE).acl()));
-      if (!kept.restrictedBy(own).equals(kept)) {
-        warnings.report(
-            shared.path()
-                + ": keeps its permissions, although the ACL of "
-                + source.path()
-                + " is more restrictive");
-      }
-    }
-  }
-
-  private void warnIfExposed(Entry source, int mode, Losses warnings) {
-    if (DefaultAcl.exposes(mode, source.mode(), from.umask())) {
-      warnings.report(
-          "%s: is private (mode %03o), but its copy is shared with other users"
-              .formatted(source.path(), source.mode() & 0777));
-    }
   }
 
   /// Returns the named entries whose accounts the target has, with their IDs there.
@@ -138,7 +147,7 @@ final class AttributeMapper {
     return result;
   }
 
-  /// Warns once per account, because every entry of a shared tree names the same ones.
+  /// Warns once per account, because the entries of a tree tend to name the same ones.
   private void warnOfDropped(Entry source, List<AclEntry> dropped, Losses warnings)
       throws IOException {
     for (AclEntry entry : dropped) {
@@ -247,9 +256,13 @@ final class AttributeMapper {
   /// Returns whether `copy` has the permissions, xattrs and owners that a new copy would get.
   ///
   /// @param shared whether `copy` would keep its permissions and its other xattrs
-  boolean matches(Entry source, Entry copy, boolean shared) throws IOException {
-    EntryAttributes wanted = forCopyOf(source, Optional.empty(), IGNORE, IGNORE);
+  boolean matches(Entry source, Restrictions imposed, Entry copy, boolean shared)
+      throws IOException {
+    EntryAttributes wanted = forCopyOf(source, imposed);
     EntryAttributes actual = copy.attributes(IGNORE);
+    if (to.supportsShares() && !restrictionsOfCopy(actual).includes(Restrictions.of(wanted))) {
+      return false;
+    }
     boolean hasXattrs =
         wanted.xattrs().entrySet().stream()
             .allMatch(

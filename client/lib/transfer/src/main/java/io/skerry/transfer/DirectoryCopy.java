@@ -3,6 +3,7 @@ package io.skerry.transfer;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.Restrictions;
 import io.skerry.client.TreeClone;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -19,8 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Copies a directory. A new one stays private until its entries are complete, and only then gets
-/// the attributes of its source. Under a default ACL it is shared from the start.
+/// Copies a directory. A new one is owner-only until its entries are complete, and only then gets
+/// the attributes of its source. It has the source's restrictions, and any inherited default ACL,
+/// from the start.
 final class DirectoryCopy extends EntryCopy {
   private static final int ENTRIES_PER_STEP = 128;
   private static final int OWNER_ALL = 0700;
@@ -43,6 +45,7 @@ final class DirectoryCopy extends EntryCopy {
   private volatile Optional<EntryAttributes> shared = Optional.empty();
 
   private volatile Optional<EntryAttributes> inheritanceOfEntries = Optional.empty();
+  private volatile Restrictions restrictionsOfEntries = Restrictions.NONE;
 
   DirectoryCopy(
       TransferContext context,
@@ -67,6 +70,10 @@ final class DirectoryCopy extends EntryCopy {
     return inheritanceOfEntries;
   }
 
+  Restrictions restrictionsOfEntries() {
+    return restrictionsOfEntries;
+  }
+
   @Override
   void start(Optional<Entry> existing) throws IOException {
     if (context.sameStore
@@ -88,15 +95,37 @@ final class DirectoryCopy extends EntryCopy {
     } else if (tryClone()) {
       finish();
     } else {
-      shared = inherits() ? Optional.of(attributesFor(source)) : Optional.empty();
+      Restrictions restrictions = restrictions();
+      shared =
+          inherits() && !restrictions.isPrivate()
+              ? Optional.of(attributesFor(source))
+              : Optional.empty();
       inheritanceOfEntries = shared;
       EntryAttributes initial =
           shared
               .map(it -> it.withMode(it.mode() | OWNER_ALL))
-              .orElse(EntryAttributes.ofMode(OWNER_ALL));
+              .orElse(restrictions.applyTo(EntryAttributes.ofMode(OWNER_ALL)));
       context.create(
           new Creation(target, new Creation.Directory(), initial, false),
           result -> attempt(() -> created(result)));
+    }
+  }
+
+  private Restrictions restrictions() throws IOException {
+    return context.to.supportsShares()
+        ? context.attributes.restrictions(source.attributes(AttributeMapper.IGNORE)).and(imposed())
+        : Restrictions.NONE;
+  }
+
+  /// Makes the entries withhold what the source does, unless an existing directory already does so.
+  private void imposeOnEntries(Entry existing) throws IOException {
+    Restrictions wanted = keepAttributes ? Restrictions.NONE : restrictions();
+    if (!wanted.equals(Restrictions.NONE)
+        && !context
+            .attributes
+            .restrictionsOfCopy(existing.attributes(AttributeMapper.IGNORE))
+            .includes(wanted)) {
+      restrictionsOfEntries = wanted;
     }
   }
 
@@ -114,12 +143,14 @@ final class DirectoryCopy extends EntryCopy {
       directory =
           Optional.of(context.to.find(target).filter(Entry::isDirectory).orElseThrow(() -> e));
       isNew = false;
+      imposeOnEntries(directory.orElseThrow());
     }
     scheduleListing();
   }
 
   /// Copies into a shared directory, which keeps its permissions.
   private void merge(Entry existing) throws IOException {
+    imposeOnEntries(existing);
     EntryAttributes current = existing.attributes(message -> {});
     inheritanceOfEntries = Optional.of(current).filter(it -> !it.defaultAcl().isEmpty());
     if (!keepAttributes) {
@@ -130,30 +161,36 @@ final class DirectoryCopy extends EntryCopy {
     scheduleListing();
   }
 
-  /// An earlier copy of a read-only directory must become writable again.
+  /// A directory gets the restrictions of its source before it gets the entries, and an earlier
+  /// copy of a read-only directory must become writable again.
   private void reuse(Entry existing) throws IOException {
-    if ((existing.mode() & OWNER_ALL) == OWNER_ALL
-        || keepAttributes
-        || has(Flag.DRY_RUN)
-        || existing.mode()
-            != context
-                .attributes
-                .forCopyOf(source, Optional.empty(), AttributeMapper.IGNORE, AttributeMapper.IGNORE)
-                .mode()) {
+    imposeOnEntries(existing);
+    Restrictions missing = restrictionsOfEntries;
+    boolean restricts = !missing.equals(Restrictions.NONE) && context.to.controls(existing);
+    if (keepAttributes || has(Flag.DRY_RUN) || !(restricts || isReadOnlyCopy(existing))) {
       scheduleListing();
       return;
+    }
+    if (restricts) {
+      restrictionsOfEntries = Restrictions.NONE;
     }
     EntryAttributes current = existing.attributes(message -> {});
     List<AclEntry> acl =
         current.acl().stream()
             .map(entry -> entry.tag() == Tag.OWNER ? new AclEntry(Tag.OWNER, "", 7) : entry)
             .toList();
+    EntryAttributes writable =
+        EntryAttributes.ofMode(existing.mode() | OWNER_ALL)
+            .withAcls(acl, current.defaultAcl())
+            .withFromUmask(current.fromUmask());
     context.update(
-        new Store.Update(
-            existing,
-            EntryAttributes.ofMode(existing.mode() | OWNER_ALL)
-                .withAcls(acl, current.defaultAcl())),
+        new Store.Update(existing, restricts ? missing.applyTo(writable) : writable),
         this::scheduleListing);
+  }
+
+  private boolean isReadOnlyCopy(Entry existing) throws IOException {
+    return (existing.mode() & OWNER_ALL) != OWNER_ALL
+        && existing.mode() == context.attributes.forCopyOf(source, imposed()).mode();
   }
 
   private boolean tryClone() throws IOException {
@@ -161,6 +198,7 @@ final class DirectoryCopy extends EntryCopy {
         || has(Flag.ITEMIZE)
         || has(Flag.OWNERS)
         || inherits()
+        || !imposed().equals(Restrictions.NONE)
         || !context.settings.filter().isEmpty()) {
       return false;
     }
@@ -264,6 +302,10 @@ final class DirectoryCopy extends EntryCopy {
             .filter(it -> it.id().equals(directory.orElseThrow().id()))
             .orElseThrow(() -> failure("was replaced during the copy"));
     EntryAttributes current = now.attributes(message -> {});
-    return shared.get().withMode(current.mode()).withAcls(current.acl(), current.defaultAcl());
+    return shared
+        .get()
+        .withMode(current.mode())
+        .withAcls(current.acl(), current.defaultAcl())
+        .withFromUmask(current.fromUmask());
   }
 }

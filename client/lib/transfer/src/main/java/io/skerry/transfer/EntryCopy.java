@@ -1,10 +1,12 @@
 package io.skerry.transfer;
 
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.repository.Download;
+import io.skerry.transfer.store.Audience;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import java.io.IOException;
@@ -20,6 +22,9 @@ abstract class EntryCopy implements Runnable {
 
   /// The mode and default ACL of the target's directory, if the copy inherits that ACL.
   private volatile Optional<EntryAttributes> inheritance = Optional.empty();
+
+  /// Known only if the target exists.
+  private volatile Audience audience = Audience.NONE;
 
   /// A step that either throws or arranges for [#finish] to be called.
   interface Step {
@@ -65,7 +70,21 @@ abstract class EntryCopy implements Runnable {
 
   private void begin(Optional<Entry> existing) throws IOException {
     inheritance = parent.isPresent() ? parent.get().inheritanceOfEntries() : findInheritance();
+    if (existing.isPresent()) {
+      String directory = target.parentPath().equals("/") ? target.path() : target.parentPath();
+      Audience above = parent.isPresent() ? parent.get().audience() : context.audience(directory);
+      audience = new Audience(above.shared() || existing.get().hasShares(), above.linkedFiles());
+    }
     start(existing);
+  }
+
+  final Audience audience() {
+    return audience;
+  }
+
+  /// Returns the restrictions that a directory's copy could not take on, and passes to its entries.
+  final Restrictions imposed() {
+    return parent.map(DirectoryCopy::restrictionsOfEntries).orElse(Restrictions.NONE);
   }
 
   private Optional<EntryAttributes> findInheritance() throws IOException {
@@ -101,22 +120,21 @@ abstract class EntryCopy implements Runnable {
     return !has(Flag.OWNERS)
         && existing.type() == source.type()
         && (existing.isRegular() || existing.isDirectory())
-        && (inherits() || !source.hasMode() || context.to.isShared(existing));
+        && (inherits() || audience.shared() || !source.hasMode() || context.to.isShared(existing));
   }
 
   /// Returns the attributes for a new copy.
   final EntryAttributes attributesFor(Entry original) throws IOException {
     return context.attributes.forCopyOf(
-        original, inheritance, context.listener::warned, context::reportLoss);
+        original, inheritance, imposed(), context.listener::warned, context::reportLoss);
   }
 
   /// Returns the attributes for a copy that replaces the content of a shared entry.
   final EntryAttributes attributesFor(Entry original, Entry shared) throws IOException {
-    context.attributes.warnIfWider(original, shared, context.listener::warned);
     EntryAttributes own =
         context.attributes.forCopyOf(
-            original, inheritance, AttributeMapper.IGNORE, AttributeMapper.IGNORE);
-    return original.hasMode() ? own : own.withMode(shared.mode());
+            original, inheritance, imposed(), AttributeMapper.IGNORE, AttributeMapper.IGNORE);
+    return original.hasMode() ? own : Restrictions.of(own).applyTo(own.withMode(shared.mode()));
   }
 
   private Optional<Entry> findExisting() throws IOException {

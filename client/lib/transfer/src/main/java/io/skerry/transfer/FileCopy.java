@@ -43,6 +43,9 @@ final class FileCopy extends EntryCopy {
 
   private boolean replace;
 
+  /// Whether the target has share links that end when it is replaced.
+  private boolean endsLinks;
+
   /// The entry at the target, if it keeps its permissions.
   private Optional<Entry> shared = Optional.empty();
 
@@ -61,7 +64,12 @@ final class FileCopy extends EntryCopy {
       throw failure("will not replace a device");
     }
     replace = existing.isPresent() || has(Flag.REPLACE);
-    shared = existing.isPresent() && isShared(existing.get()) ? existing : Optional.empty();
+    endsLinks = existing.isPresent() && audience().linkedFiles().contains(target.path());
+    boolean keepsLinks = endsLinks && has(Flag.KEEP_LINKS) && source.isRegular();
+    shared =
+        keepsLinks || (existing.isPresent() && isShared(existing.get()))
+            ? existing
+            : Optional.empty();
     if (source.links() > 1) {
       HardLinkTable.Role role = context.hardLinks.claim(source.id(), this);
       if (role == HardLinkTable.Role.LINK) {
@@ -129,7 +137,7 @@ final class FileCopy extends EntryCopy {
     if (existing.type() != source.type()
         || existing.size() != source.size()
         || !(sameTime || ignoreTime || isRounded(source.mtime(), existing.mtime()))
-        || !context.attributes.matches(source, existing, shared.isPresent())) {
+        || !context.attributes.matches(source, imposed(), existing, shared.isPresent())) {
       return false;
     }
     if (source.isRegular()) {
@@ -196,9 +204,11 @@ final class FileCopy extends EntryCopy {
   }
 
   private Entry publish(PendingFile file, EntryAttributes attributes) throws IOException {
-    return shared.isPresent()
-        ? file.overwrite(attributes, context.losses)
-        : file.publish(attributes, replace, context.losses);
+    if (shared.isEmpty()) {
+      return file.publish(attributes, replace, context.losses);
+    }
+    endsLinks &= !has(Flag.KEEP_LINKS);
+    return file.overwrite(attributes, has(Flag.KEEP_LINKS), context.losses);
   }
 
   /// Reads the source and returns the step to take once it is closed.
@@ -250,6 +260,9 @@ final class FileCopy extends EntryCopy {
 
   private void copied(Entry copy) throws IOException {
     reportCopied();
+    if (endsLinks) {
+      context.listener.linksEnded(target.path());
+    }
     completed(copy.id().inode());
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.transfer;
 
+import io.skerry.client.Restrictions;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.Store;
@@ -36,6 +37,11 @@ public final class Transfer implements Closeable {
     DirectoryCopy copy = new DirectoryCopy(context, source, target, Optional.empty(), "");
     copy.keepAttributes();
     context.scheduler.submit(List.of(copy));
+  }
+
+  /// Returns what a copy of an entry must withhold, with the IDs of the target store.
+  public Restrictions restrictionsOf(Entry source) throws IOException {
+    return context.attributes.restrictions(source.attributes(AttributeMapper.IGNORE));
   }
 
   /// Waits for all copies started so far.

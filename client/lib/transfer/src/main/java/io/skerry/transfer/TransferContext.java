@@ -2,6 +2,7 @@ package io.skerry.transfer;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.store.Audience;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
@@ -10,8 +11,10 @@ import io.skerry.transfer.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +49,7 @@ final class TransferContext {
   private final Scheduler.Batcher<QueuedCreation> creations;
   private final Scheduler.Batcher<QueuedUpdate> updates;
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private final Map<String, Audience> audiences = new HashMap<>();
 
   private record QueuedOpen(Entry file, Consumer<Content.Opening> callback) {}
 
@@ -65,6 +69,18 @@ final class TransferContext {
     opens = scheduler.batcher(from.batchSize(), this::openAll);
     creations = scheduler.batcher(to.batchSize(), this::createAll);
     updates = scheduler.batcher(to.batchSize(), this::updateAll);
+  }
+
+  /// Returns the audience of a target directory, which many operands tend to have in common.
+  Audience audience(String directory) throws IOException {
+    synchronized (audiences) {
+      Audience audience = audiences.get(directory);
+      if (audience == null) {
+        audience = to.audience(directory);
+        audiences.put(directory, audience);
+      }
+      return audience;
+    }
   }
 
   /// Passes a regular file to `callback`; a small one after opening it with the next batch.

@@ -13,6 +13,11 @@ public interface TransferListener {
   /// Reports an intentional difference between a copy and its source.
   default void warned(String message) {}
 
+  /// Reports that the share links of a file have ended, because another file replaced it.
+  default void linksEnded(String target) {
+    warned(target + ": its share link has ended, because another file replaced it");
+  }
+
   /// Reports that an entry was created or, in a dry run, would be.
   default void copied(String source, String target, FileType type) {}
 

@@ -19,9 +19,11 @@ public record TransferSettings(int parallelism, PathFilter filter, Set<Flag> fla
     RESUME,
     /// Preserve owner and group, and with them the setuid and setgid bits of files.
     OWNERS,
-    /// Leave out ACLs, and with them the entries of shares. The mode is narrowed so that nobody
-    /// gains access. A default ACL of the target's directory still applies.
+    /// Leave out what ACLs grant. The mode is narrowed so that nobody gains access. Exclusions, and
+    /// a default ACL of the target's directory, still apply.
     NO_ACLS,
+    /// Let the share links of a replaced file publish its new content. By default they end.
+    KEEP_LINKS,
     /// Match accounts by ID instead of by name.
     NUMERIC_IDS,
     /// Create copy-on-write clones instead of copying data. Requires a single namespace.

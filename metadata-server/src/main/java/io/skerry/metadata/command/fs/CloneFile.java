@@ -15,7 +15,7 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.permission.Privacy;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -52,7 +52,8 @@ public record CloneFile(
     Inode created = new Inodes(state, nowNanos).create(caller, slot, spec);
     var _ = new FileContent(state, original, nowNanos).cloneInto(created);
     Inode clone =
-        Privacy.derived(state, original, created)
+        Restrictions.of(state, original)
+            .applyTo(state, caller, created)
             .withContent(state.versionFloor(created), original.size(), nowNanos, nowNanos);
     state.put(clone);
     return Outcome.done(clone.id().value(), clone.version(), key);

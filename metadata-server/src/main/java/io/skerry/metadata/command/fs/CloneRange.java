@@ -14,6 +14,8 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.path.WritePermission;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -60,7 +62,12 @@ public record CloneRange(
                 Math.max(file.size(), targetOffset + length),
                 nowNanos,
                 nowNanos);
-    state.put(written);
+    Restrictions restrictions = Restrictions.of(state, original);
+    // Elsewhere a write changes no permissions, as POSIX requires.
+    boolean restricts =
+        !restrictions.equals(Restrictions.NONE)
+            && (file.sharing().isPublished() || ShareCoverage.of(state, file).isShared());
+    state.put(restricts ? restrictions.applyTo(state, caller, written) : written);
     return Outcome.done(written.id().value(), written.version());
   }
 

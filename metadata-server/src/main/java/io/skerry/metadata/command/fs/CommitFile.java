@@ -14,6 +14,7 @@ import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.extent.ChunkCommitter;
 import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -100,8 +101,7 @@ public record CommitFile(
     // The command that creates a file has resolved its path. For any other file, ownership does not
     // prove that a confined caller has opened it.
     if (caller.grants().dependOnPath() && state.forHistory().get(file.key()).isPresent()) {
-      new PathWalk(state, caller)
-          .requireFileRole(file, NamespaceRole.WRITER, /* open= */ !caller.isConfined());
+      requireWriterRole(state, file);
     }
     if (ifVersion != 0 && ifVersion != file.version()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
@@ -132,6 +132,18 @@ public record CommitFile(
   public static boolean isWriter(StateReader state, Caller caller, long session, Inode file) {
     return Permissions.isOwnerOrSuperuser(caller, file)
         || state.get(Allocation.handle(session, file.namespace(), file.id()).key()).isPresent();
+  }
+
+  /// A user with whom only one file is shared has no role in the directory where its next content
+  /// is staged.
+  private void requireWriterRole(Overlay state, Inode file) throws RejectedException {
+    PathWalk walk = new PathWalk(state, caller);
+    try {
+      walk.requireFileRole(file, NamespaceRole.WRITER, /* open= */ !caller.isConfined());
+    } catch (RejectedException e) {
+      Inode replaced = StagedFiles.replacedBy(state, caller, file).orElseThrow(() -> e);
+      walk.requireFileRole(replaced, NamespaceRole.WRITER, /* open= */ false);
+    }
   }
 
   private void requireWriter(Overlay state, Inode file) throws RejectedException {

@@ -16,6 +16,7 @@ import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -23,7 +24,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Moves the data of the source files to the end of the target, in order, and deletes the sources.
-/// Outcome: inode ID, version.
+/// The target takes on their [Restrictions]. Outcome: inode ID, version.
 public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<FileTarget> sources)
     implements NamespaceCommand {
   public static final int MAX_SOURCES = 1_000;
@@ -54,6 +55,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     Permissions.require(state, caller, file, Permissions.WRITE);
     long end = file.size();
     int extents = 0;
+    Restrictions restrictions = Restrictions.NONE;
     for (FileTarget source : sources) {
       if (walk.steps() > MAX_STEPS) {
         throw invalid(
@@ -67,6 +69,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
       if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
+      restrictions = restrictions.and(Restrictions.of(state, moved));
       extents += new FileContent(state, moved, nowNanos).move(file, end, extents);
       // The new version tells clients that have the source open that its data is gone.
       new Inodes(state, nowNanos)
@@ -76,7 +79,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     Inode joined =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
             .withContent(state.versionFloor(file), end, nowNanos, nowNanos);
-    state.put(joined);
+    state.put(restrictions.applyTo(state, caller, joined));
     return Outcome.done(joined.id().value(), joined.version());
   }
 

@@ -63,7 +63,12 @@ public record CreateEntry(
     Outcome outcome = create.execute(state);
     if (attributes.isPresent() && outcome instanceof Outcome.Done done) {
       Inode inode = state.requireAccessible(create.namespace(), new InodeId(done.ids().getFirst()));
-      attributes.get().apply(state, caller, inode, nowNanos);
+      Inode created = attributes.get().apply(state, caller, inode, nowNanos);
+      if (attributes.get().inherit() && !attributes.get().fromUmask() && previous.isEmpty()) {
+        // As in an ordinary creation, the entry may be the draft of a save.
+        state.put(
+            created.withOwnership(created.ownership().withOrigin(inode.ownership().origin())));
+      }
       previous.ifPresent(it ->
           new Saves(state, caller, nowNanos)
               .afterUpload(inode.key(), it, new InodeId(it.parent())));

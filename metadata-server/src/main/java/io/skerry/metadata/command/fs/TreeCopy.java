@@ -14,6 +14,7 @@ import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -98,6 +99,10 @@ final class TreeCopy {
           ErrorCode.NOT_SUPPORTED,
           "A tree clone would not preserve all attributes; clone the entries separately");
     }
+    if (original.extras().acl() != 0) {
+      copy = Restrictions.of(state, original).applyTo(state, command.caller(), copy);
+      state.put(copy);
+    }
     if (!original.isDirectory()) {
       copyTimes(copy, original);
     }
@@ -160,7 +165,8 @@ final class TreeCopy {
     }
   }
 
-  /// Returns the clone's mode. ACLs are not cloned, so it grants nobody more than the ACL does.
+  /// Returns the clone's mode. Of an ACL only the exclusions are cloned, so the mode grants nobody
+  /// more than the ACL does.
   private Mode mode(Inode original) {
     int mask = original.ownership().mode() >> 3 & 7;
     int group = 7;
@@ -173,8 +179,8 @@ final class TreeCopy {
     // caller.
     int setId = original.type() == FileType.REGULAR ? 06000 : 0;
     int bits = original.ownership().mode() & (~077 | group << 3 | other) & ~setId;
-    // What only a umask made owner-only does not become private.
-    return Privacy.isShownByLocation(original) && original.extras().acl() == 0
+    // What is owner-only without being private does not become private.
+    return (bits & 077) == 0 && !Privacy.isPrivate(state, original)
         ? new Mode(bits | 044, command.umask() | 044)
         : new Mode(bits, command.umask());
   }

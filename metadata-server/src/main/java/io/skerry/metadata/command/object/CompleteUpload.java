@@ -21,6 +21,7 @@ import io.skerry.metadata.rules.object.ObjectPath;
 import io.skerry.metadata.rules.object.ObjectStatus;
 import io.skerry.metadata.rules.object.ObjectTarget;
 import io.skerry.metadata.rules.object.ObjectWriter;
+import io.skerry.metadata.rules.object.PendingRestrictions;
 import io.skerry.metadata.rules.object.WriteCondition;
 import io.skerry.metadata.rules.object.WrittenObject;
 import io.skerry.metadata.rules.permission.Caller;
@@ -159,7 +160,7 @@ public record CompleteUpload(
     }
     long end = progress.offset() + file.size();
     if (progress.inode() != 0) {
-      Inode joined = joined(state, progress);
+      Inode joined = new PendingRestrictions(state, caller).join(joined(state, progress), file);
       FileContent content = new FileContent(state, joined, nowNanos);
       List<Extent> extents =
           state.scan(Extent.of(file.namespace(), file.id()), MultipartUploads.MAX_ROWS / 2);

@@ -4,7 +4,9 @@ import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.staging.StagedTarget;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.Inodes;
+import io.skerry.metadata.rules.object.PendingRestrictions;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
@@ -23,6 +25,16 @@ public sealed interface ObjectData {
       Inode file = new Inodes(state, nowNanos).createUnlinked(caller, directory, content.fileKey());
       CreateFile.commit(state, nowNanos, caller, file, content);
       return state.get(file.key()).orElseThrow();
+    }
+  }
+
+  /// Data that was copied from another object.
+  record Derived(ObjectData data, Restrictions restrictions) implements ObjectData {
+    @Override
+    public Inode take(Overlay state, long nowNanos, Caller caller, Inode directory)
+        throws RejectedException {
+      return new PendingRestrictions(state, caller)
+          .add(data.take(state, nowNanos, caller, directory), restrictions);
     }
   }
 

@@ -14,6 +14,8 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.BoundLinks;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -27,7 +29,9 @@ import java.util.OptionalLong;
 ///
 /// @param mtimeNanos empty uses the current time
 /// @param mode new permission bits, which require ownership instead of write permission
-/// @param attributes applied last; they also require ownership
+/// @param attributes they also require ownership
+/// @param restrictions those of the data's source, which are applied last
+/// @param endLinks whether the data is that of another file, which share links must not publish
 public record ReplaceWithStagedFile(
     long nowNanos,
     Caller caller,
@@ -36,7 +40,9 @@ public record ReplaceWithStagedFile(
     Precondition expected,
     OptionalLong mtimeNanos,
     OptionalInt mode,
-    Optional<ExactAttributes> attributes)
+    Optional<ExactAttributes> attributes,
+    Restrictions restrictions,
+    boolean endLinks)
     implements StagingCommand {
 
   @Override
@@ -75,8 +81,10 @@ public record ReplaceWithStagedFile(
                 state.versionFloor(file), data.size(), mtimeNanos.orElse(nowNanos), nowNanos);
     state.put(replaced);
     if (attributes.isPresent()) {
-      attributes.get().apply(state, caller, replaced, nowNanos);
+      replaced = attributes.get().apply(state, caller, replaced, nowNanos);
     }
+    state.put(
+        restrictions.applyTo(state, caller, endLinks ? BoundLinks.ended(replaced) : replaced));
     return Outcome.done(replaced.id().value(), replaced.version());
   }
 

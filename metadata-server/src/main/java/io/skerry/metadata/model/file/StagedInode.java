@@ -57,6 +57,11 @@ public record StagedInode(
     }
   }
 
+  /// Returns the range of the files that one user has staged in a directory.
+  public static RowRange<StagedInode> of(int namespace, InodeId directory, int uid) {
+    return new KeyBytes().inode(namespace, directory).int32(uid).range(Table.STAGED);
+  }
+
   public static RowRange<StagedInode> of(int namespace) {
     return new KeyBytes().int32(namespace).range(Table.STAGED);
   }

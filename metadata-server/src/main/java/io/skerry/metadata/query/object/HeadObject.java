@@ -39,7 +39,7 @@ public record HeadObject(Caller caller, ObjectTarget target, String versionId) {
     if (current.isPresent() && current.get().isDirectory()) {
       new PathWalk(state, caller).requireRole(current.get(), NamespaceRole.READER);
     } else {
-      path.requireRole(NamespaceRole.READER);
+      path.requireContentRole(NamespaceRole.READER);
     }
     if (current.isPresent()) {
       return read(

@@ -7,9 +7,11 @@ import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.permission.AclRules;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.proto.rpc.AclEntry;
 import io.skerry.proto.rpc.EntryAttributesInfo;
 import io.skerry.proto.rpc.ExtendedAttributeInfo;
+import io.skerry.proto.rpc.RestrictionsInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,14 @@ final class AttributeMapper {
         message.getInherit(),
         message.getMirrored(),
         message.getFromUmask());
+  }
+
+  Restrictions restrictions(RestrictionsInfo message) {
+    List<Acl.Entry> exclusions = acl(message.getExclusionsList());
+    if (!exclusions.stream().allMatch(it -> it.tag().isNamed())) {
+      throw RpcException.invalid("only a named user or group can be excluded");
+    }
+    return new Restrictions(message.getOwnerOnly(), exclusions);
   }
 
   List<Acl.Entry> acl(List<AclEntry> messages) {

@@ -42,6 +42,7 @@ import io.skerry.metadata.rules.object.ObjectStatus;
 import io.skerry.metadata.rules.object.ObjectTarget;
 import io.skerry.metadata.rules.object.WrittenObject;
 import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.AbortUploadRequest;
@@ -177,7 +178,10 @@ public final class ObjectHandlers implements BindableService {
     FileCalls.ResolvedFile bucket = files.resolve(request.getBucket());
     ObjectTarget target = new ObjectTarget(bucket.target(), request.getObjectKey());
     ObjectAttributes tag = ObjectMapper.content(request.getTag());
-    Optional<ObjectData> data = data(request, bucket);
+    Restrictions restrictions =
+        new AttributeMapper(resolver).restrictions(request.getRestrictions());
+    Optional<ObjectData> data =
+        data(request, bucket).map(it -> new ObjectData.Derived(it, restrictions));
     long now = mutations.nowNanos();
     ClientCommand command =
         request.getUploadId().isEmpty()

@@ -156,7 +156,9 @@ final class StagingCalls {
                 : OptionalInt.empty(),
             request.hasAttributes()
                 ? Optional.of(new AttributeMapper(resolver).exact(request.getAttributes()))
-                : Optional.empty());
+                : Optional.empty(),
+            new AttributeMapper(resolver).restrictions(request.getRestrictions()),
+            request.getEndLinks());
     files.submit(
         resolved,
         request.getId(),

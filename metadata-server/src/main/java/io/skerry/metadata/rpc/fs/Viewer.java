@@ -20,6 +20,7 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
         .setMode(mode)
         .setFromUmask(Privacy.isShownByLocation(inode))
         .setPrivateWithAcl(inode.extras().acl() != 0 && Privacy.isPrivate(state, inode))
+        .setHasShares(caller.link().isEmpty() && !caller.active(inode.sharing().grants()).isEmpty())
         .setUid(inode.ownership().uid())
         .setGid(inode.ownership().gid())
         .setOwner(rows.userName(inode.ownership().uid()))

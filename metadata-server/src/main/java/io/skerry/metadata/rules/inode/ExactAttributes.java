@@ -109,13 +109,11 @@ public record ExactAttributes(
 
   /// A umask never makes an existing entry private, or a private one shared.
   private Inode withOrigin(Overlay state, Inode before, Inode after) {
-    boolean wasPrivate =
-        state
-            .before(before.key())
-            .filter(it -> it.links() > 0 && Privacy.isPrivate(state, it))
-            .isPresent();
-    if (fromUmask && wasPrivate) {
-      return after.withOwnership(Privacy.restricted(after.ownership()));
+    Optional<Inode> wasPrivate =
+        state.before(before.key()).filter(it -> it.links() > 0 && Privacy.isPrivate(state, it));
+    if (fromUmask && wasPrivate.isPresent()) {
+      return after.withOwnership(
+          Privacy.restricted(after.ownership()).withOrigin(wasPrivate.get().ownership().origin()));
     }
     return fromUmask && Privacy.isRecorded(state) && Privacy.isPrivate(state, after)
         ? after.withOwnership(after.ownership().withOrigin(ModeOrigin.DEFAULT))

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rules.inode;
 
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.model.session.Session;
@@ -8,7 +9,10 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -70,5 +74,22 @@ public final class StagedFiles {
       }
     }
     return existing;
+  }
+
+  /// Returns the existing file that one of the caller's staged files is meant to replace.
+  public static Optional<Inode> replacedBy(StateReader state, Caller caller, Inode file) {
+    if (file.links() > 0 || file.parent() == 0) {
+      return Optional.empty();
+    }
+    InodeId directory = new InodeId(file.parent());
+    return state
+        .scan(StagedInode.of(file.namespace(), directory, caller.uid()), MAX_SCANNED)
+        .stream()
+        .filter(row -> row.inode().equals(file.id()))
+        .findFirst()
+        .flatMap(
+            row -> state.get(Dentry.key(file.namespace(), directory, row.destination().name())))
+        .filter(entry -> entry.type() == FileType.REGULAR)
+        .flatMap(entry -> state.get(entry.childKey()));
   }
 }

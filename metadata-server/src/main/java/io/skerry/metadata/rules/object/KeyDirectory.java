@@ -13,6 +13,8 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
@@ -47,6 +49,7 @@ public final class KeyDirectory {
       PathWalk walk,
       HistoryPermissions permissions,
       int namespace,
+      InodeId bucket,
       boolean history) {}
 
   /// A name that is or was in use.
@@ -77,6 +80,7 @@ public final class KeyDirectory {
             new PathWalk(state, caller),
             new HistoryPermissions(state, caller),
             bucket.namespace(),
+            bucket.id(),
             history && bucket.id().isLive());
     return new KeyDirectory(context, Optional.of(bucket), List.of());
   }
@@ -154,6 +158,9 @@ public final class KeyDirectory {
               .toList(),
           false);
     }
+    if (live.filter(this::isWithheld).isPresent()) {
+      return new Page(List.of(), false);
+    }
     List<Page> pages = new ArrayList<>();
     int namespace = context.namespace();
     if (live.isPresent()) {
@@ -185,6 +192,17 @@ public final class KeyDirectory {
               it -> past(it.toVersionName().name(), true)));
     }
     return pages.size() == 1 ? pages.getFirst() : merge(pages);
+  }
+
+  /// Returns whether a subdirectory's owner has withheld it from a share. For the members, its keys
+  /// are not part of the bucket.
+  private boolean isWithheld(Inode directory) {
+    StateReader state = context.state();
+    return !directory.id().equals(context.bucket())
+        && !Permissions.isOwnerOrSuperuser(context.caller(), directory)
+        && !Restrictions.of(state, directory).equals(Restrictions.NONE)
+        && !Permissions.isAllowed(state, context.caller(), directory, LIST)
+        && ShareCoverage.of(state, directory).isShared();
   }
 
   private static Entry past(Name name, boolean versioned) {

@@ -34,7 +34,7 @@ public final class MultipartUploads {
   public static MultipartUpload find(
       StateReader state, Caller caller, ObjectPath path, long number, NamespaceRole needed)
       throws RejectedException {
-    path.requireRole(needed);
+    path.requireContentRole(needed);
     var id =
         new MultipartUpload.Id(
             path.target().namespace(), path.bucket().id(), path.target().key(), number);

@@ -163,9 +163,17 @@ public final class ObjectPath {
     walk.requireRole(parent(), needed);
   }
 
+  /// Like [#requireRole], for access to the key's content. A share of its file alone suffices.
+  public void requireContentRole(NamespaceRole needed) throws RejectedException {
+    Optional<Inode> file = inode(FileType.REGULAR).filter(it -> it.id().isLive());
+    if (file.isEmpty() || !walk.hasRole(parent(), file.get(), needed)) {
+      requireRole(needed);
+    }
+  }
+
   /// Checks that the caller may create the key's file, or overwrite the existing one.
   public void requireWritable() throws RejectedException {
-    requireRole(NamespaceRole.WRITER);
+    requireContentRole(NamespaceRole.WRITER);
     if (target.isMarker()) {
       throw RejectedException.invalid("A key that ends in / is a directory and can have no data");
     }

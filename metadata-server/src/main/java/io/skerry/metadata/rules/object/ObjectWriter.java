@@ -34,7 +34,7 @@ import java.util.Optional;
 /// Creates and replaces objects.
 public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
   /// Makes an unlinked file the object, creating its directories. An existing file keeps its owner,
-  /// mode and ACL.
+  /// and its mode and ACL unless the data has [PendingRestrictions].
   ///
   /// @param content the ETag, checksum and part sizes
   public WrittenObject publish(
@@ -49,7 +49,13 @@ public record ObjectWriter(Overlay state, Caller caller, long nowNanos) {
       new ObjectRemoval(state, caller, nowNanos).removeNullVersion(path);
     }
     Optional<Inode> existing = path.object();
-    Inode file = existing.isPresent() ? replace(path, existing.get(), data) : link(path, data);
+    Inode file =
+        new PendingRestrictions(state, caller)
+            .of(data)
+            .applyTo(
+                state,
+                caller,
+                existing.isPresent() ? replace(path, existing.get(), data) : link(path, data));
     ObjectVersion version = VersionedDirectories.next(state, namespace, versioning);
     Inode written =
         setMetadata(

@@ -145,7 +145,8 @@ public final class PathWalk {
     return shared == null || shared.roleAt(directory).includes(needed);
   }
 
-  private boolean hasRole(Inode directory, Inode file, NamespaceRole needed)
+  /// Returns whether the caller has the role on a file that it has found in a directory.
+  public boolean hasRole(Inode directory, Inode file, NamespaceRole needed)
       throws RejectedException {
     return shared == null || shared.roleAt(directory, file).includes(needed);
   }

@@ -52,11 +52,6 @@ public final class Privacy {
     return state.clusterIdentity().formatLevel() >= FormatLevel.RELEASE_0_2;
   }
 
-  /// Returns a new copy of an inode, which is private if the original is.
-  public static Inode derived(StateReader state, Inode original, Inode copy) {
-    return isPrivate(state, original) ? copy.withOwnership(restricted(copy.ownership())) : copy;
-  }
-
   /// Returns an ownership that makes its inode private.
   public static Inode.Ownership restricted(Inode.Ownership ownership) {
     return new Inode.Ownership(

@@ -40,7 +40,10 @@ public record Saves(Overlay state, Caller caller, long nowNanos) {
     if (file.type() != FileType.REGULAR || caller.isMirror()) {
       return;
     }
-    boolean draft = EditorNames.isSaveOf(from.name(), to.name());
+    boolean draft =
+        EditorNames.isSaveOf(from.name(), to.name())
+            || (file.ownership().origin() == ModeOrigin.REQUESTED
+                && EditorNames.isNumberedDraft(from.name()));
     if (from.directory().equals(to.directory()) && EditorNames.isTemporary(to.name())) {
       await(file, from);
     } else if (replaced.isEmpty()) {

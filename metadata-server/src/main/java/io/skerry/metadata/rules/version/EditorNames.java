@@ -22,7 +22,11 @@ public final class EditorNames {
 
   /// The names that `mkstemp` and its relatives generate in sed, Perl, Python, Go, Rust and Excel.
   private static final Pattern GENERATED =
-      Pattern.compile("(sed|XX|\\.?te?mp[._-]?)\\w{6,}(\\.\\w+)?|[0-9A-F]{8}");
+      Pattern.compile(
+          "(sed|XX)\\w{6}|\\.?(tmp[._-]?\\w{6,}|temp[._-]?\\d{6,})(\\.\\w+)?|[0-9A-F]{8}");
+
+  /// Java puts a random 64-bit number between a prefix and a suffix of the program's choice.
+  private static final Pattern NUMBERED = Pattern.compile("\\d{15}");
 
   /// What programs append to a file's own name while they write its next content.
   private static final Pattern DRAFT_SUFFIX =
@@ -39,6 +43,12 @@ public final class EditorNames {
         || (text.startsWith("." + original) && text.length() > original.value().length() + 1)
         || (text.startsWith(original.value())
             && DRAFT_SUFFIX.matcher(text.substring(original.value().length())).matches());
+  }
+
+  /// Returns whether a file that was created owner-only under this name is a temporary file. The
+  /// name alone could be that of a photo.
+  public static boolean isNumberedDraft(Name name) {
+    return NUMBERED.matcher(name.value()).find();
   }
 
   /// Returns whether files with this name get no versions.

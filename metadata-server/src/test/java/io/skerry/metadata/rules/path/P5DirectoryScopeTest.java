@@ -58,6 +58,7 @@ import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.rules.permission.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -299,7 +300,9 @@ final class P5DirectoryScopeTest {
             new Precondition(file.id(), file.version(), OptionalLong.empty()),
             OptionalLong.empty(),
             OptionalInt.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            Restrictions.NONE,
+            false));
     fixture.runOk(new DiscardStagedFile(1, other));
     Inode staged = fixture.store().get(Inode.key(NAMESPACE, other.inode())).orElseThrow();
     fixture.assertRejected(PERMISSION_DENIED, erase(staged));

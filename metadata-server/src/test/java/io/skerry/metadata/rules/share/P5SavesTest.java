@@ -51,7 +51,8 @@ final class P5SavesTest {
         "offer.tmp",
         "offer.new",
         ".goutputstream-A1B2C3",
-        "lu81fq.tmp"
+        "lu81fq.tmp",
+        "draft8273498234982734982.json"
       })
   void draftThatIsRenamedOverTheFileIsItsSave(String draft) {
     for (Caller editor : List.of(ALICE, BOB)) {
@@ -78,7 +79,18 @@ final class P5SavesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"internal", "offer.v2", "offer.pdf", "offer-old", "template", "draft"})
+  @ValueSource(
+      strings = {
+        "internal",
+        "offer.v2",
+        "offer.pdf",
+        "offer-old",
+        "template",
+        "draft",
+        "temperature.csv",
+        "sediments.csv",
+        "IMG_20270109120000123.jpg"
+      })
   void otherFileThatIsMovedOverItIsNotPublished(String other) {
     files.create(ALICE, "team/dir/" + other);
     files.move(ALICE, "team/dir/" + other, "team/dir/offer");

@@ -150,13 +150,7 @@ public final class MoveCommand extends PathCommand {
   private void rename(FileSystem files, FileStatus source, RemotePath to) throws IOException {
     try {
       files.rename(source.path(), to.path(), !noClobber);
-      if ((source.mode() & 077) == 0
-          && Operands.find(files, to, LinkPolicy.NO_FOLLOW)
-              .filter(it -> (it.mode() & 070) != 0)
-              .isPresent()) {
-        terminal()
-            .error(to + " was private, and is now in a shared directory whose members can read it");
-      }
+
     } catch (SkerryException e) {
       if (!noClobber || e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;

@@ -99,6 +99,9 @@ public final class StatCommand extends PathCommand {
             status.owner(),
             Integer.toUnsignedLong(status.gid()),
             status.group()));
+    if (status.isPrivate()) {
+      printLine("Shared: private; shares and links of the directories above do not apply");
+    }
     printLine("Access: " + StatusText.fullTime(status.atime()));
     printLine("Modify: " + StatusText.fullTime(status.mtime()));
     printLine("Change: " + StatusText.fullTime(status.ctime()));

@@ -3,6 +3,7 @@ package io.skerry.cli.transfer;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Restrictions;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
@@ -25,23 +26,33 @@ record InPlaceUpload(Skerry client, TransferOptions options, TransferReport repo
     void writeTo(PendingFile file) throws IOException;
   }
 
-  void run(String source, Data data, Location target) throws IOException {
+  /// @param restrictions those of the source, with the cluster's IDs
+  void run(String source, Restrictions restrictions, Data data, Location target)
+      throws IOException {
     FileStatus expected = check(target);
     if (!options.dryRun) {
-      try (ClusterStore.Upload file = new ClusterStore(client).begin(target, "", false)) {
+      ClusterStore store = new ClusterStore(client);
+      boolean endsLinks =
+          !options.keepLinks
+              && store.audience(target.parentPath()).linkedFiles().contains(target.path());
+      try (ClusterStore.Upload file = store.begin(target, "", false)) {
         data.writeTo(file);
-        report.replaced(replace(file, expected, target).versionId());
+        report.replaced(replace(file, restrictions, expected, target).versionId());
+      }
+      if (endsLinks) {
+        report.linksEnded(target.path());
       }
     }
     report.copied(source, target.path(), FileType.REGULAR);
   }
 
-  private FileStatus replace(ClusterStore.Upload file, FileStatus checked, Location target)
+  private FileStatus replace(
+      ClusterStore.Upload file, Restrictions restrictions, FileStatus checked, Location target)
       throws IOException {
     FileStatus expected = checked;
     for (int attempt = 1; ; attempt++) {
       try {
-        return file.replace(expected);
+        return file.replace(expected, restrictions, options.keepLinks);
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == ATTEMPTS) {
           throw e;

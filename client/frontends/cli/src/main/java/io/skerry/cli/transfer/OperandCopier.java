@@ -219,7 +219,11 @@ final class OperandCopier {
     try (Content content = source.open()) {
       report.discovered(source.size());
       new InPlaceUpload(streams.client(), options, report)
-          .run(source.path(), file -> copier.copy(content, file), location);
+          .run(
+              source.path(),
+              transfer.restrictionsOf(content.entry()),
+              file -> copier.copy(content, file),
+              location);
     }
   }
 

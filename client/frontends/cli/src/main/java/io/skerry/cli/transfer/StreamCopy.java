@@ -6,7 +6,9 @@ import io.skerry.cli.shell.UnixMode;
 import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.Restrictions;
 import io.skerry.client.Skerry;
+import io.skerry.client.Umask;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.Transfer;
@@ -52,7 +54,7 @@ record StreamCopy(
         || (options.force && existing.filter(Entry::isRegular).isPresent())) {
       // A stream has no attributes, so the file keeps its own, as with a shell redirection.
       new InPlaceUpload(client, options, report)
-          .run(source.path(), file -> readAll(source, file), target);
+          .run(source.path(), restrictionsOf(source), file -> readAll(source, file), target);
       return;
     }
     if (existing.isPresent() && !options.force) {
@@ -92,17 +94,31 @@ record StreamCopy(
     }
   }
 
+  private static int modeOf(Operand source) throws IOException {
+    return source.path().equals("-")
+        ? DEFAULT_MODE
+        : UnixMode.of(Path.of(source.path())).orElse(DEFAULT_MODE);
+  }
+
+  /// The mode of an anonymous pipe or a terminal is the system's choice, and not the user's.
+  private static Restrictions restrictionsOf(Operand source) throws IOException {
+    boolean isPrivate =
+        (modeOf(source) & 077) == 0
+            && !Umask.isOwnerOnly(Umask.ofProcess(), /* directory= */ false)
+            && (source.descriptor().isEmpty() || Files.isRegularFile(Path.of(source.path())));
+    return isPrivate ? Restrictions.PRIVATE : Restrictions.NONE;
+  }
+
   private EntryAttributes attributesOfNewFile(Operand source, Location target) throws IOException {
-    int mode = DEFAULT_MODE;
-    if (!source.path().equals("-")) {
-      mode &= UnixMode.of(Path.of(source.path())).orElse(DEFAULT_MODE);
-    }
-    return client
-        .files()
-        .attributes()
-        .defaultAcl(target.parentPath())
-        .map(it -> it.inherit(DefaultAcl.creationMode(DEFAULT_MODE, /* directory= */ false)))
-        .orElse(EntryAttributes.ofMode(mode));
+    return restrictionsOf(source)
+        .applyTo(
+            client
+                .files()
+                .attributes()
+                .defaultAcl(target.parentPath())
+                .map(
+                    it -> it.inherit(DefaultAcl.creationMode(DEFAULT_MODE, /* directory= */ false)))
+                .orElse(EntryAttributes.ofMode(DEFAULT_MODE & modeOf(source))));
   }
 
   /// Writes a file into a local pipe, device or descriptor, which is never replaced.

@@ -31,6 +31,12 @@ final class TransferOptions {
   boolean noClobber;
 
   @Option(
+      names = "--keep-share-links",
+      description =
+          "Let the share links of a replaced file serve the new content. By default they end.")
+  boolean keepLinks;
+
+  @Option(
       names = "--resume",
       description =
           "Skip files whose size, modification time and attributes match, and continue unfinished"
@@ -59,7 +65,7 @@ final class TransferOptions {
   @Option(
       names = {"-P", "--no-dereference"},
       description = "Copy a SOURCE that is a symbolic link as a link (default with -r).")
-  private boolean keepLinks;
+  private boolean noDereference;
 
   @Option(
       names = {"-p", "--preserve"},
@@ -130,7 +136,7 @@ final class TransferOptions {
   }
 
   boolean followsSources() {
-    return followLinks || !(recursive || keepLinks);
+    return followLinks || !(recursive || noDereference);
   }
 
   boolean printsEntries() {
@@ -140,7 +146,7 @@ final class TransferOptions {
   /// @throws CommandException if the options are invalid
   TransferSettings settings(boolean clone) {
     CommandException.requireInRange("--parallel", parallel, 1, MAX_PARALLEL);
-    if (followLinks && keepLinks) {
+    if (followLinks && noDereference) {
       throw CommandException.usage("cannot combine -H and -P");
     }
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
@@ -153,6 +159,7 @@ final class TransferOptions {
             case OWNERS -> owners;
             case NUMERIC_IDS -> numericIds;
             case NO_ACLS -> false;
+            case KEEP_LINKS -> keepLinks;
             case CLONE -> clone;
             case ITEMIZE -> verbose;
             case TRUST_REPOSITORIES -> trustRepositories;

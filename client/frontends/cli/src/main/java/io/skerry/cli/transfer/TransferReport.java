@@ -84,6 +84,14 @@ final class TransferReport implements TransferListener {
   }
 
   @Override
+  public void linksEnded(String target) {
+    warned(
+        target
+            + ": its share link has ended, because another file replaced it (--keep-share-links"
+            + " keeps it next time)");
+  }
+
+  @Override
   public synchronized void warned(String message) {
     terminal.error("warning: " + message);
     if (warnings.size() < MAX_RECORDED_MESSAGES) {

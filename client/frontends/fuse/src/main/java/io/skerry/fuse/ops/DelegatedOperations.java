@@ -12,6 +12,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.fuse.writeback.AttributeUpdate;
 import io.skerry.fuse.writeback.DelegatedTree;
+import io.skerry.fuse.writeback.RequestedMode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.ValueLayout;
 import java.util.List;
@@ -37,7 +38,7 @@ final class DelegatedOperations {
     return switch (operation) {
       case Operation.GetAttributes _ -> replyAttributes(node, tree.attributes(node));
       case Operation.MakeDirectory(String name, int mode, int umask) ->
-          replyEntry(tree.makeDirectory(node, name, masked(mode, umask)));
+          replyEntry(tree.makeDirectory(node, name, requested(mode, umask)));
       case Operation.MakeSymbolicLink(String name, String target) ->
           replyEntry(tree.makeSymbolicLink(node, name, target));
       case Operation.SetAttributes set ->
@@ -85,8 +86,8 @@ final class DelegatedOperations {
     return tree.update(node, AttributeUpdate.ofMode((mode & SPECIAL_BITS) | bits)).isPresent();
   }
 
-  static int masked(int mode, int umask) {
-    return mode & Modes.PERMISSIONS & ~NameOperations.umask(umask);
+  static RequestedMode requested(int mode, int umask) {
+    return new RequestedMode(mode & Modes.PERMISSIONS, NameOperations.umask(umask));
   }
 
   private static AttributeUpdate toUpdate(Operation.SetAttributes set) {

@@ -17,6 +17,7 @@ import io.skerry.fuse.writeback.Dentry;
 import io.skerry.fuse.writeback.Footprint;
 import io.skerry.fuse.writeback.Footprint.Access;
 import io.skerry.fuse.writeback.QueuedHandle;
+import io.skerry.fuse.writeback.RequestedMode;
 import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.fuse.writeback.WriteBackCache.User;
 import io.skerry.proto.types.FileType;
@@ -278,7 +279,7 @@ public final class WriteBackDispatcher implements RequestHandler {
       DelegatedTree tree, User user, Node parent, Operation.Create create, Reply reply)
       throws SkerryException {
     long handle = contents.reserveHandle();
-    int mode = DelegatedOperations.masked(create.mode(), create.umask());
+    RequestedMode mode = DelegatedOperations.requested(create.mode(), create.umask());
     Optional<QueuedHandle> file =
         tree.createFile(
             parent, create.name(), mode, contents.handover(handle, user.files(), create.flags()));

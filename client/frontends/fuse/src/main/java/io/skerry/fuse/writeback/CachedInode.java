@@ -16,7 +16,16 @@ final class CachedInode {
   final long id;
   final FileType type;
   Dentry dentry;
+
+  /// The mode as the cluster shows it.
   int mode;
+
+  /// The mode that the entry was created with, until a program sets one.
+  @Nullable RequestedMode requested;
+
+  /// Whether a directory is in a share; empty if that is not known.
+  Optional<Boolean> inShare = Optional.empty();
+
   int uid;
   int gid;
   int links;
@@ -66,6 +75,7 @@ final class CachedInode {
 
   void apply(AttributeUpdate update, Instant now) {
     mode = update.mode().orElse(mode);
+    requested = update.mode().isPresent() ? null : requested;
     uid = update.uid().orElse(uid);
     gid = update.gid().orElse(gid);
     atime = update.atime().orElse(atime);
@@ -83,8 +93,19 @@ final class CachedInode {
         id, size, size, type.modeBits() | mode, links, uid, gid, 0, atime, mtime, ctime);
   }
 
-  EntryAttributes toEntryAttributes() {
-    return EntryAttributes.ofMode(mode)
+  /// Returns the permissions in the form from which the server learns how they came about.
+  private EntryAttributes permissions(boolean creates) {
+    if (requested == null || (requested.effective() & 077) != 0) {
+      return EntryAttributes.ofMode(mode);
+    }
+    EntryAttributes ownerOnly = EntryAttributes.ofMode(mode & ~077);
+    return creates && !requested.isOwnerOnlyByUmask()
+        ? ownerOnly.inheriting()
+        : ownerOnly.withFromUmask(true);
+  }
+
+  EntryAttributes toEntryAttributes(boolean creates) {
+    return permissions(creates)
         .withTimes(Optional.of(atime), Optional.of(mtime))
         .withOwners(
             Optional.of(Integer.toUnsignedString(uid)), Optional.of(Integer.toUnsignedString(gid)));

@@ -127,11 +127,15 @@ public final class DelegatedTree {
   }
 
   /// Starts caching a directory that was just created under the delegation.
-  synchronized void addRoot(Node parent, String name, FileStatus status) {
+  synchronized void addRoot(Node parent, String name, RequestedMode mode, FileStatus status) {
     if (!status.hasAcl() && isCacheable(status.type(), status.mode(), status.gid())) {
       CachedInode root =
           new CachedInode(status.inode(), status.type(), Dentry.of(parent, name), status.ctime());
       load(root, status);
+      root.requested = mode;
+      if (mode.isOwnerOnlyByUmask() && (status.mode() & 0400) != 0 && !status.isPrivate()) {
+        root.inShare = Optional.of((status.mode() & 070) != 0);
+      }
       inodes.put(root.id, root);
       dentries.put(root.dentry, root);
       rootParents.add(parent.inode());
@@ -184,9 +188,8 @@ public final class DelegatedTree {
   }
 
   /// Creates a directory.
-  ///
-  /// @param mode permission bits, with the umask applied
-  public Optional<Entry> makeDirectory(Node parent, String name, int mode) throws SkerryException {
+  public Optional<Entry> makeDirectory(Node parent, String name, RequestedMode mode)
+      throws SkerryException {
     return create(
         parent,
         name,
@@ -202,7 +205,7 @@ public final class DelegatedTree {
         parent,
         name,
         FileType.SYMBOLIC_LINK,
-        0777,
+        new RequestedMode(0777, 0),
         change -> {
           change.linkTarget = target;
           change.inode.size = target.getBytes(StandardCharsets.UTF_8).length;
@@ -211,10 +214,9 @@ public final class DelegatedTree {
   }
 
   /// Creates and opens a regular file.
-  ///
-  /// @param mode permission bits, with the umask applied
   public Optional<QueuedHandle> createFile(
-      Node parent, String name, int mode, QueuedHandle.Handover handover) throws SkerryException {
+      Node parent, String name, RequestedMode mode, QueuedHandle.Handover handover)
+      throws SkerryException {
     return create(
         parent,
         name,
@@ -252,7 +254,11 @@ public final class DelegatedTree {
   }
 
   private <T> Optional<T> create(
-      Node parent, String name, FileType type, int mode, Function<QueuedChange, T> initializer)
+      Node parent,
+      String name,
+      FileType type,
+      RequestedMode mode,
+      Function<QueuedChange, T> initializer)
       throws SkerryException {
     OptionalLong id = mode(parent).isPresent() ? reserveInode() : OptionalLong.empty();
     if (id.isEmpty()) {
@@ -261,12 +267,17 @@ public final class DelegatedTree {
     synchronized (this) {
       queue.awaitCapacity();
       CachedInode directory = writableDirectory(parent);
-      if (directory == null || !isAbsent(parent, name) || !queue.canOpenFile()) {
+      if (directory == null
+          || !isAbsent(parent, name)
+          || !queue.canOpenFile()
+          || (mode.isOwnerOnlyByUmask() && directory.inShare.isEmpty())) {
         return Optional.empty();
       }
       CachedInode inode = new CachedInode(id.getAsLong(), type, Dentry.of(parent, name), now());
       int setgid = directory.mode & CachedInode.SETGID;
-      inode.mode = inode.isDirectory() ? mode | setgid : mode;
+      inode.mode = shownMode(mode, directory) | (inode.isDirectory() ? setgid : 0);
+      inode.requested = mode;
+      inode.inShare = directory.inShare;
       inode.uid = holder.uid();
       inode.gid = setgid == 0 ? holder.gid() : directory.gid;
       if (!isCacheable(type, inode.mode, inode.gid)) {
@@ -282,6 +293,15 @@ public final class DelegatedTree {
       link(directory, creation);
       return Optional.of(result);
     }
+  }
+
+  /// Repeats the server's rule that a shared entry never looks owner-only. A program that copies
+  /// the mode to the draft of a save would otherwise make the file private.
+  private static int shownMode(RequestedMode mode, CachedInode directory) {
+    int bits = mode.effective();
+    return mode.isOwnerOnlyByUmask() && directory.inShare.orElseThrow()
+        ? bits | (bits >> 3 & 050)
+        : bits;
   }
 
   private OptionalLong reserveInode() {

@@ -34,7 +34,7 @@ final class QueuedChange {
     this.inode = inode;
     this.node = node;
     this.creates = creates;
-    this.attributes = inode.toEntryAttributes();
+    this.attributes = inode.toEntryAttributes(creates);
     this.ctime = inode.ctime;
     this.directoryTime = inode.ctime;
   }
@@ -45,7 +45,7 @@ final class QueuedChange {
 
   /// Updates an unsent creation with the inode's content and attributes.
   void mergeCurrentState() {
-    attributes = inode.toEntryAttributes();
+    attributes = inode.toEntryAttributes(creates);
     ctime = inode.ctime;
     if (file != null) {
       file.complete();

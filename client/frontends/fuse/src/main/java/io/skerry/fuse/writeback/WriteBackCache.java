@@ -68,7 +68,7 @@ public final class WriteBackCache {
     if (tree.isPresent()) {
       try {
         FileStatus created = tree.get().delegation.createDirectory(path, mode, umask);
-        tree.get().addRoot(parent, name, created);
+        tree.get().addRoot(parent, name, new RequestedMode(mode, umask), created);
         return created;
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.LOCK_LOST) {

@@ -43,7 +43,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
     root = nodes.node(NodeTable.ROOT);
     Node top = nodes.recordLookup(root, "top", cache.makeRoot(user, root, "top", 0755, 0));
     tree = cache.tree(user).orElseThrow();
-    dir = tree.makeDirectory(top, "dir", 0755).orElseThrow().node();
+    dir = tree.makeDirectory(top, "dir", new RequestedMode(0755, 0)).orElseThrow().node();
     assertThrows(SkerryException.class, cache::flush);
     cluster.firstCommit.get();
   }
@@ -75,7 +75,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
   }
 
   private Node write(String name, String text) throws SkerryException {
-    QueuedHandle file = tree.createFile(dir, name, 0644, this).orElseThrow();
+    QueuedHandle file = tree.createFile(dir, name, new RequestedMode(0644, 0), this).orElseThrow();
     assertTrue(append(file, text) && file.complete() && file.release());
     return file.entry().node();
   }
@@ -86,7 +86,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
     write("data", "1");
     assertTrue(tree.rename(dir, "temporary", dir, "done"));
     assertTrue(tree.update(dir, AttributeUpdate.ofMode(0555)).isPresent());
-    assertTrue(tree.createFile(dir, "denied", 0644, this).isEmpty());
+    assertTrue(tree.createFile(dir, "denied", new RequestedMode(0644, 0), this).isEmpty());
     cluster.recall.run();
     cluster.resume();
     assertEquals(List.of("dir", "data=1", "done=index", "dir mode 555"), cluster.returned.get());
@@ -104,7 +104,8 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
 
   @Test
   void openFileIsCommittedOnlyUpToItsLastClose() throws Exception {
-    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file =
+        tree.createFile(dir, "file", new RequestedMode(0644, 0), this).orElseThrow();
     assertTrue(append(file, "closed") && file.complete() && append(file, "partial"));
     drain();
     assertEquals(List.of("dir", "file=closed"), cluster.committed);
@@ -114,7 +115,8 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
 
   @Test
   void dataOfFileClosedDuringOutageIsKept() throws Exception {
-    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file =
+        tree.createFile(dir, "file", new RequestedMode(0644, 0), this).orElseThrow();
     assertTrue(append(file, "data"));
     assertThrows(SkerryException.class, file::awaitHandover);
     assertTrue(file.release());
@@ -149,7 +151,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
     cluster.valid = false;
     assertEquals(Optional.empty(), tree.lookUp(dir, "absent"));
     assertEquals(Optional.empty(), tree.attributes(file));
-    assertEquals(Optional.empty(), tree.makeDirectory(dir, "new", 0755));
+    assertEquals(Optional.empty(), tree.makeDirectory(dir, "new", new RequestedMode(0755, 0)));
     assertThrows(
         SkerryException.class,
         () -> cache.prepare(user, Footprint.of(Footprint.Access.READ, dir, "file")));
@@ -227,14 +229,15 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
     write("new", "2");
 
     assertFalse(tree.rename(dir, "new", dir, "old"));
-    assertTrue(tree.createFile(dir, "old", 0644, this).isEmpty());
+    assertTrue(tree.createFile(dir, "old", new RequestedMode(0644, 0), this).isEmpty());
     drain();
     assertEquals(List.of("dir", "old=1", "new=2"), cluster.committed);
   }
 
   @Test
   void onlySequentialAsynchronousWritesAreBuffered() throws Exception {
-    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file =
+        tree.createFile(dir, "file", new RequestedMode(0644, 0), this).orElseThrow();
     assertTrue(append(file, "head"));
     var data = MemorySegment.ofArray(new byte[1]);
 
@@ -297,7 +300,8 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
   @Test
   void unexpectedExceptionFailsEveryChangeAndOpenHandle() throws Exception {
     cluster.broken = true;
-    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file =
+        tree.createFile(dir, "file", new RequestedMode(0644, 0), this).orElseThrow();
     drain();
 
     assertEquals(
@@ -310,7 +314,8 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
   @ValueSource(booleans = {false, true})
   void failedHandoverIsALossOnlyIfDataRemains(boolean remains) throws Exception {
     cluster.refusesEdits = true;
-    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file =
+        tree.createFile(dir, "file", new RequestedMode(0644, 0), this).orElseThrow();
     assertTrue(append(file, "data") && (remains || file.complete()));
     drain();
 

@@ -1,9 +1,13 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.DefaultAcl;
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
+import io.skerry.client.FileAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Umask;
+import io.skerry.client.error.SkerryException;
 import java.io.IOException;
 import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -16,6 +20,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Implements the basic, posix and owner views of a path; `name` identifies the requested view.
 record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     implements PosixFileAttributeView {
+  private static final int GROUP_EXECUTE = 010;
+
   /// Returns the view of the given type, or null if the type is not supported.
   static <V extends FileAttributeView> @Nullable V of(
       SkerryPath path, Class<V> type, LinkPolicy links) {
@@ -72,19 +80,46 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
   @Override
   public void setPermissions(Set<PosixFilePermission> permissions) throws IOException {
     int mode = Modes.bits(permissions);
-    setMode(JdkCaller.isCopying() ? modeOfCopy(mode) : mode);
+    if (JdkCaller.isCopying()) {
+      setModeOfCopy(mode);
+    } else {
+      setMode(mode);
+    }
   }
 
-  /// Another provider's mode overrides a default ACL only if it was made private on purpose.
-  private int modeOfCopy(int sourceMode) throws IOException {
+  /// Another provider's mode makes the copy private, and overrides a default ACL, only if it is
+  /// owner-only and the umask does not explain that.
+  private void setModeOfCopy(int sourceMode) throws IOException {
     FileStatus copy = Attributes.stat(path, links);
-    String parent = Transfer.parent(path.clientPath());
-    return NioExceptions.call(path, () -> path.files().attributes().defaultAcl(parent))
-        .map(it ->
-            it.inherit(DefaultAcl.creationMode(sourceMode, copy.isDirectory())).mode()
-                | (copy.mode() & ~0777))
-        .filter(it -> !DefaultAcl.exposes(it, sourceMode, Umask.ofProcess()))
-        .orElse(sourceMode);
+    int umask = Umask.ofProcess();
+    if ((sourceMode & 077) == 0 && !Umask.isOwnerOnly(umask, copy.isDirectory())) {
+      setMode(sourceMode);
+      return;
+    }
+    FileAttributes attributes = path.files().attributes();
+    int mode =
+        NioExceptions.call(path, () -> attributes.defaultAcl(Transfer.parent(copy.path())))
+            .map(it ->
+                it.inherit(DefaultAcl.creationMode(sourceMode, copy.isDirectory(), umask)).mode()
+                    | (copy.mode() & ~0777))
+            .orElse(sourceMode);
+    if ((mode & 077) != 0) {
+      setMode(mode);
+      return;
+    }
+    // A mode from a umask leaves a private entry private, so a harmless bit ends that first.
+    setMode(mode | GROUP_EXECUTE);
+    NioExceptions.run(
+        path,
+        () -> {
+          FileAcls acls = attributes.acl(copy.path());
+          var wanted = EntryAttributes.ofMode(mode).withAcls(acls.access(), acls.defaults());
+          Optional<SkerryException> failure =
+              attributes.setAll(List.of(Map.entry(copy.path(), wanted.withFromUmask(true)))).get(0);
+          if (failure.isPresent()) {
+            throw failure.get();
+          }
+        });
   }
 
   void setMode(int mode) throws IOException {

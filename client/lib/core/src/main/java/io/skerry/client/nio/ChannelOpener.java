@@ -31,7 +31,7 @@ final class ChannelOpener {
         openOptions.createNew()
             ? CreateOptions.defaults()
                 .withMode(Modes.initial(mode, FILE_MODE))
-                .withUmask(Modes.umask())
+                .withUmask(Umask.ofProcess())
             : CreateOptions.defaults()
                 .withMode(mode.orElse(FILE_MODE))
                 .withUmask(Umask.ofProcess());

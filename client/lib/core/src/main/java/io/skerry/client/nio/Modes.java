@@ -1,6 +1,5 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.Umask;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -15,15 +14,13 @@ final class Modes {
 
   /// Returns the mode to request for a new entry.
   ///
+  /// An entry that is moved from another provider starts private, because its mode is not known;
+  /// recent JDKs set that afterward.
+  ///
   /// @param all the mode without any restriction
   static int initial(OptionalInt requested, int all) {
-    return requested.orElseGet(() -> JdkCaller.isCreatingTemporary() ? all & 0700 : all);
-  }
-
-  /// Returns the umask for a new entry. One that is moved from another provider starts private,
-  /// because its mode is not known; recent JDKs set that afterward.
-  static int umask() {
-    return Umask.ofProcess() | (JdkCaller.isMoving() ? 077 : 0);
+    return requested.orElseGet(
+        () -> JdkCaller.isCreatingTemporary() || JdkCaller.isMoving() ? all & 0700 : all);
   }
 
   static Set<PosixFilePermission> permissions(int mode) {

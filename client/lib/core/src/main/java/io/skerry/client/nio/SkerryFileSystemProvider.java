@@ -2,6 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Umask;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -182,7 +183,8 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
         () ->
             skerryPath
                 .files()
-                .createDirectory(clientPath, Modes.initial(mode, DIRECTORY_MODE), Modes.umask()));
+                .createDirectory(
+                    clientPath, Modes.initial(mode, DIRECTORY_MODE), Umask.ofProcess()));
   }
 
   /// Returns the error for creating a directory directly under "/". Entries there are namespaces,

@@ -1,16 +1,14 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.CreateOptions;
-import io.skerry.client.DefaultAcl;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
-import io.skerry.client.FileAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.NewEntry;
 import io.skerry.client.StagedFile;
-import io.skerry.client.Umask;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -20,12 +18,9 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /// Copies or moves one file, symbolic link or empty directory. Within a namespace, a copy is a
@@ -35,16 +30,6 @@ final class Transfer {
   static final String TEMPORARY_PREFIX = ".skerry-copy-";
 
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final int SET_ID_BITS = 06000;
-
-  /// Errors ignored when copying ownership and ACLs, which the caller may not be able to set on the
-  /// target.
-  private static final Set<ErrorCode> IGNORED_ATTRIBUTE_ERRORS =
-      EnumSet.of(
-          ErrorCode.NOT_PERMITTED,
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.INVALID_ARGUMENT,
-          ErrorCode.NOT_FOUND);
 
   private final SkerryPath source;
   private final SkerryPath target;
@@ -53,12 +38,6 @@ final class Transfer {
   private final FileSystem targetFiles;
   private final String sourcePath;
   private final String targetPath;
-
-  /// Whether the default ACL of the target's directory decides the permissions of the copy.
-  private boolean inherits;
-
-  /// Whether the copy gets the mode and ACL of its source after it is created.
-  private boolean exact;
 
   Transfer(SkerryPath source, SkerryPath target, Options.CopyOptions options) throws IOException {
     this.source = source;
@@ -96,7 +75,7 @@ final class Transfer {
       throw new FileAlreadyExistsException(target.toString());
     }
     try {
-      choosePermissions(original);
+
       if (existing.isPresent()) {
         replace(original, existing.get());
       } else {
@@ -126,29 +105,9 @@ final class Transfer {
     return path.substring(0, Math.max(1, path.lastIndexOf('/')));
   }
 
-  /// A library cannot warn, so a source that a default ACL would open keeps its own permissions.
-  private void choosePermissions(FileStatus original) throws SkerryException {
-    Optional<DefaultAcl> defaults =
-        original.isSymbolicLink() || parent(targetPath).equals("/")
-            ? Optional.empty()
-            : targetFiles.attributes().defaultAcl(parent(targetPath));
-    inherits = defaults.isPresent() && !isRestricted(original, defaults.get());
-    exact = !inherits && (options.attributes() || defaults.isPresent());
-  }
-
-  private boolean isRestricted(FileStatus original, DefaultAcl defaults) throws SkerryException {
-    int mode =
-        defaults.inherit(DefaultAcl.creationMode(original.mode(), original.isDirectory())).mode();
-    return DefaultAcl.exposes(mode, original.mode(), original.hasAcl() ? 007 : Umask.ofProcess())
-        || (original.hasAcl()
-            && !defaults
-                .restrictedBy(sourceFiles.attributes().acl(sourcePath).access())
-                .equals(defaults));
-  }
-
   private void create(FileStatus original) throws IOException {
     try {
-      createCopy(original, targetPath);
+      createCopy(original, targetPath, /* replace= */ false);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.replace()) {
         throw e;
@@ -159,17 +118,16 @@ final class Transfer {
 
   /// Replaces the target once the copy is complete.
   private void replace(FileStatus original, FileStatus existing) throws IOException {
-    if (original.isRegular()
-        && existing.isRegular()
-        && existing.hasAcl()
-        && existing.links() == 1
-        && !options.attributes()
-        && !exact) {
-      overwrite(existing);
+    if (original.isRegular() && !options.attributes() && isShared(existing)) {
+      overwrite(original, existing);
+      return;
+    }
+    if (!original.isDirectory() && !existing.isDirectory()) {
+      createCopy(original, targetPath, /* replace= */ true);
       return;
     }
     String tempPath = temporaryPath();
-    createCopy(original, tempPath);
+    createCopy(original, tempPath, /* replace= */ false);
     try {
       install(tempPath, original, existing);
     } catch (SkerryException e) {
@@ -178,16 +136,29 @@ final class Transfer {
     }
   }
 
-  /// Replaces only the data of a file, which stays shared as it is.
-  private void overwrite(FileStatus existing) throws IOException {
+  private boolean isShared(FileStatus existing) throws SkerryException {
+    return existing.isRegular()
+        && existing.links() == 1
+        && (existing.hasAcl() || existing.hasShares() || targetFiles.shares().isShared(targetPath));
+  }
+
+  /// Replaces only the data of a file, which stays as shared as the source's restrictions allow.
+  private void overwrite(FileStatus original, FileStatus existing) throws IOException {
+    try (StagedFile staged = targetFiles.stage(targetPath, "", /* resume= */ false)) {
+      staged.restrictOnReplace(sourceFiles.attributes().restrictions(original));
+      staged.endLinksOnReplace();
+      stream(staged);
+      staged.replace(existing);
+    }
+  }
+
+  private void stream(StagedFile staged) throws IOException {
     try (FileReader reader = sourceFiles.open(sourcePath);
-        InputStream in = reader.stream();
-        StagedFile staged = targetFiles.stage(targetPath, "", /* resume= */ false)) {
+        InputStream in = reader.stream()) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         staged.write(buffer, 0, count);
       }
-      staged.replace(existing);
     }
   }
 
@@ -206,25 +177,22 @@ final class Transfer {
     targetFiles.rename(tempPath, targetPath, /* replace= */ true);
   }
 
-  private void createCopy(FileStatus original, String copyPath) throws IOException {
-    int mode = initialMode(original);
+  private void createCopy(FileStatus original, String copyPath, boolean replace)
+      throws IOException {
+    String parent = parent(copyPath);
+    FileAcls directory =
+        parent.equals("/")
+            ? new FileAcls(targetFiles.stat(parent), List.of(), List.of())
+            : targetFiles.attributes().acl(parent);
+    CopyAttributes attributes =
+        CopyAttributes.of(sourceFiles, original, directory, options.attributes());
     if (!original.isRegular()) {
-      createOther(original, copyPath, mode);
-    } else if (!sameNamespace() || !tryClone(copyPath, mode)) {
-      copyData(original, copyPath, mode);
-    }
-    try {
-      if (exact && !original.isSymbolicLink()) {
-        targetFiles.setMode(copyPath, original.isDirectory() ? 0700 : 0600);
-      }
-      if (options.attributes()) {
-        copyAttributes(original, copyPath);
-      } else if (exact) {
-        copyPermissions(original, copyPath);
-      }
-    } catch (SkerryException e) {
-      discard(copyPath, original, e);
-      throw e;
+      attributes.create(it -> createOther(original, copyPath, it, replace));
+    } else if (replace
+        || !sameNamespace()
+        || !attributes.ordinary()
+        || !tryClone(copyPath, attributes.candidates().get(0).mode())) {
+      copyData(original, copyPath, attributes, replace);
     }
   }
 
@@ -241,18 +209,6 @@ final class Transfer {
     }
   }
 
-  /// Returns the mode to create the copy with. A plain copy does not get the source's ACL. An exact
-  /// copy is private until it has its owner and ACL.
-  private int initialMode(FileStatus original) throws SkerryException {
-    if (inherits) {
-      return DefaultAcl.creationMode(original.mode(), original.isDirectory());
-    }
-    if (exact) {
-      return 0; // a share would give its members the owner's permissions
-    }
-    return sourceFiles.attributes().modeWithoutAcl(original) & 0777 & ~Umask.ofProcess();
-  }
-
   private void discard(String copyPath, FileStatus original, Exception reason) {
     try {
       remove(copyPath, original);
@@ -261,95 +217,42 @@ final class Transfer {
     }
   }
 
-  private void copyData(FileStatus original, String copyPath, int mode) throws IOException {
-    try (FileReader reader = sourceFiles.open(sourcePath);
-        InputStream in = reader.stream()) {
-      FileWriter writer = targetFiles.create(copyPath, CreateOptions.defaults().withMode(mode));
-      try {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-          writer.write(buffer, 0, count);
+  private void copyData(
+      FileStatus original, String copyPath, CopyAttributes attributes, boolean replace)
+      throws IOException {
+    if (sameNamespace() && original.size() > 0) {
+      try (StagedFile staged = targetFiles.stage(copyPath, "", /* resume= */ false)) {
+        staged.append(sourcePath, original.version(), 0, original.size());
+        attributes.create(it -> staged.publish(it, replace));
+        return;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
+          throw e;
         }
-        writer.close();
-      } catch (IOException | RuntimeException e) {
-        writer.abort();
-        discard(copyPath, original, e);
-        throw e;
+        // The source is being written, which does not disturb a reader.
       }
     }
-  }
-
-  private void createOther(FileStatus original, String copyPath, int mode) throws IOException {
-    if (original.isDirectory()) {
-      targetFiles.createDirectory(copyPath, mode, 0);
-    } else if (original.isSymbolicLink()) {
-      targetFiles.createSymbolicLink(copyPath, original.linkTarget().orElseThrow());
-    } else {
-      targetFiles.createSpecial(copyPath, original.type(), mode, original.device());
+    try (StagedFile staged = targetFiles.stage(copyPath, "", /* resume= */ false)) {
+      stream(staged);
+      attributes.create(it -> staged.publish(it, replace));
     }
   }
 
-  private void copyAttributes(FileStatus original, String copyPath) throws IOException {
-    if (!original.isSymbolicLink()) {
-      for (Map.Entry<String, byte[]> xattr :
-          sourceFiles.attributes().getAll(sourcePath).entrySet()) {
-        targetFiles
-            .attributes()
-            .set(copyPath, xattr.getKey(), xattr.getValue(), FileAttributes.SetMode.ANY);
-      }
-    }
-    // Under a default ACL, another owning group would receive permissions meant for this one.
-    if (exact && !trySetOwner(copyPath, Optional.of(original.owner()), original.group())) {
-      trySetOwner(copyPath, Optional.empty(), original.group());
-    }
-    if (!original.isSymbolicLink() && exact) {
-      copyPermissions(original, copyPath);
-    }
-    targetFiles.setTimes(
-        copyPath,
-        Optional.of(original.atime()),
-        Optional.of(original.mtime()),
-        LinkPolicy.NO_FOLLOW);
-  }
-
-  private boolean trySetOwner(String copyPath, Optional<String> owner, String group)
+  private void createOther(
+      FileStatus original, String copyPath, EntryAttributes attributes, boolean replace)
       throws SkerryException {
-    try {
-      targetFiles.setOwner(copyPath, owner, Optional.of(group), LinkPolicy.NO_FOLLOW);
-      return true;
-    } catch (SkerryException e) {
-      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
-        throw e;
-      }
-      return false;
+    NewEntry entry;
+    if (original.isDirectory()) {
+      entry = NewEntry.directory(copyPath, attributes);
+    } else if (original.isSymbolicLink()) {
+      entry = NewEntry.symbolicLink(copyPath, original.linkTarget().orElseThrow(), attributes);
+    } else {
+      entry = NewEntry.special(copyPath, original.type(), original.device(), attributes);
     }
-  }
-
-  /// Copies the mode and ACLs. If the ACLs cannot be set, for example because their principals are
-  /// unknown in the target cluster, the owning group gains no permissions.
-  private void copyPermissions(FileStatus original, String copyPath) throws IOException {
-    FileStatus copy = targetFiles.stat(copyPath, LinkPolicy.NO_FOLLOW);
-    if (copy.hasAcl()) {
-      // Setting the mode would activate the entries inherited from the target directory.
-      targetFiles.attributes().setAcl(copyPath, List.of());
-    }
-    int mode = sourceFiles.attributes().modeWithoutAcl(original);
-    boolean sameOwners =
-        copy.owner().equals(original.owner()) && copy.group().equals(original.group());
-    targetFiles.setMode(copyPath, sameOwners && options.attributes() ? mode : mode & ~SET_ID_BITS);
-    if (!original.hasAcl() && !original.isDirectory()) {
-      return;
-    }
-    FileAcls acls = sourceFiles.attributes().acl(sourcePath);
-    try {
-      targetFiles.attributes().setAcl(copyPath, acls.access());
-      if (original.isDirectory()) {
-        targetFiles.attributes().setDefaultAcl(copyPath, acls.defaults());
-      }
-    } catch (SkerryException e) {
-      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
-        throw e;
-      }
+    CreateOutcome outcome =
+        targetFiles.createAll(List.of(replace ? entry.replacing() : entry)).get(0);
+    if (outcome instanceof CreateOutcome.Failed failed) {
+      throw failed.failure();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.client.s3;
 
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 
@@ -16,8 +17,13 @@ public interface ObjectWriter extends Closeable {
   /// @throws SkerryException VERSION_CONFLICT, here or on publication, if the source has changed
   void copy(OpenObject source, long offset, long length) throws SkerryException;
 
+  /// Declares that the content derives from an entry with these restrictions. The object gets them
+  /// when it is published or its upload is completed, which fails with NOT_PERMITTED if that would
+  /// change another user's file.
+  void restrict(Restrictions restrictions);
+
   /// Atomically creates the object and its missing directories, or replaces the content and
-  /// metadata of the existing file, which keeps its owner, mode and ACL.
+  /// metadata of the existing file, which keeps its owner, mode and ACL and loses its share links.
   ObjectStatus publish(ContentTag tag, ObjectMetadata metadata, WriteCondition condition)
       throws SkerryException;
 

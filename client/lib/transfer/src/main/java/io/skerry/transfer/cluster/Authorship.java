@@ -39,7 +39,7 @@ public record Authorship(FileSystem files, int uid) {
   private boolean isShared(String path, String user) throws SkerryException {
     for (String at = path; ; at = parent(at)) {
       try {
-        return files.shares().list(at).stream().anyMatch(share -> letsWrite(share, path, user));
+        return files.shares().covering(at).stream().anyMatch(share -> letsWrite(share, path, user));
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.NOT_FOUND || at.lastIndexOf('/') == 0) {
           throw e;

@@ -50,6 +50,11 @@ record ClusterEntry(FileSystem files, FileStatus status, long parentInode) imple
   }
 
   @Override
+  public boolean hasShares() {
+    return status.hasShares();
+  }
+
+  @Override
   public int uid() {
     return status.uid();
   }

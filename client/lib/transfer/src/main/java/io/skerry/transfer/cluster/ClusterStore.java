@@ -9,8 +9,10 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.LinkStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.OpenOutcome;
+import io.skerry.client.Restrictions;
 import io.skerry.client.Skerry;
 import io.skerry.client.StagedFile;
 import io.skerry.client.TreeClone;
@@ -21,6 +23,7 @@ import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transfer.store.Accounts;
+import io.skerry.transfer.store.Audience;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
@@ -32,6 +35,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +55,7 @@ public final class ClusterStore implements Store {
   private static final int XATTR_OVERHEAD_BYTES = 64;
 
   /// Setgid passes on the group that the directory itself may have inherited.
-  private static final EntryAttributes PRIVATE_DIRECTORY = EntryAttributes.ofMode(02700);
+  private static final EntryAttributes UNFINISHED_DIRECTORY = EntryAttributes.ofMode(02700);
 
   /// Reasons to copy a tree entry by entry, which also identifies any entry that fails.
   private static final Set<ErrorCode> CLONE_FALLBACK =
@@ -60,6 +64,10 @@ public final class ClusterStore implements Store {
           ErrorCode.NOT_SUPPORTED,
           ErrorCode.PERMISSION_DENIED,
           ErrorCode.NOT_PERMITTED);
+
+  /// Refusals to list links, which a credential with a limited scope gets.
+  private static final Set<ErrorCode> HIDDEN_LINKS =
+      EnumSet.of(ErrorCode.PERMISSION_DENIED, ErrorCode.ROLE_REFUSED, ErrorCode.NOT_PERMITTED);
 
   private static final int MAX_OVERWRITE_ATTEMPTS = 100;
 
@@ -95,17 +103,19 @@ public final class ClusterStore implements Store {
       throws SkerryException {
     FileAcls acls =
         status.hasAcl() ? files.attributes().acl(path) : new FileAcls(status, List.of(), List.of());
-    return new EntryAttributes(
-        acls.status().mode(),
-        Optional.of(status.atime()),
-        Optional.of(status.mtime()),
-        Optional.of(Integer.toUnsignedString(status.uid())),
-        Optional.of(Integer.toUnsignedString(status.gid())),
-        status.hasXattrs() ? files.attributes().getAll(path) : Map.of(),
-        acls.access(),
-        acls.defaults(),
-        /* inherit= */ false,
-        /* mirrored= */ false);
+    var attributes =
+        new EntryAttributes(
+            acls.status().mode(),
+            Optional.of(status.atime()),
+            Optional.of(status.mtime()),
+            Optional.of(Integer.toUnsignedString(status.uid())),
+            Optional.of(Integer.toUnsignedString(status.gid())),
+            status.hasXattrs() ? files.attributes().getAll(path) : Map.of(),
+            acls.access(),
+            acls.defaults(),
+            /* inherit= */ false,
+            /* mirrored= */ false);
+    return attributes.withFromUmask(attributes.isOwnerOnly() && !acls.status().isPrivate());
   }
 
   static String pinned(Location location) throws SkerryException {
@@ -205,7 +215,10 @@ public final class ClusterStore implements Store {
       return NewEntry.hardLink(path, PinnedPath.of(link.path(), link.inode()));
     }
     return NewEntry.directory(
-        path, attributes.defaultAcl().isEmpty() ? PRIVATE_DIRECTORY : attributes);
+        path,
+        attributes.defaultAcl().isEmpty()
+            ? Restrictions.of(attributes).applyTo(UNFINISHED_DIRECTORY)
+            : attributes);
   }
 
   /// Reports and removes what exceeds the cluster's limits, so that the data is still copied.
@@ -289,9 +302,33 @@ public final class ClusterStore implements Store {
   }
 
   @Override
+  public boolean supportsShares() {
+    return true;
+  }
+
+  @Override
+  public Audience audience(String directory) throws SkerryException {
+    String real = files.realPath(directory);
+    Set<String> linked = new HashSet<>();
+    try {
+      for (LinkStatus link : files.shares().links(real)) {
+        if (!link.directory() && link.path().startsWith(real + '/')) {
+          linked.add(directory + link.path().substring(real.length()));
+        }
+      }
+    } catch (SkerryException e) {
+      if (!HIDDEN_LINKS.contains(e.errorCode())) {
+        throw e;
+      }
+    }
+    return new Audience(files.shares().isShared(real), linked);
+  }
+
+  @Override
   public boolean isShared(Entry existing) throws IOException {
     FileStatus status = ((ClusterEntry) existing).status();
     return status.hasAcl()
+        || status.hasShares()
         || (status.uid() != caller().uid()
             && new FileAcls(status, List.of(), List.of()).allows(caller(), /* permissions= */ 2));
   }
@@ -370,7 +407,8 @@ public final class ClusterStore implements Store {
     }
 
     @Override
-    public Entry overwrite(EntryAttributes attributes, Losses losses) throws IOException {
+    public Entry overwrite(EntryAttributes attributes, boolean keepLinks, Losses losses)
+        throws IOException {
       EntryAttributes wanted = storable(target.path(), attributes, losses);
       for (int attempt = 1; ; attempt++) {
         Optional<Entry> existing = find(target).filter(Entry::isRegular);
@@ -378,7 +416,7 @@ public final class ClusterStore implements Store {
           return publish(wanted, /* replace= */ true, losses);
         }
         try {
-          return overwrite((ClusterEntry) existing.get(), wanted, losses);
+          return overwrite((ClusterEntry) existing.get(), wanted, keepLinks, losses);
         } catch (SkerryException e) {
           if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_OVERWRITE_ATTEMPTS) {
             throw e;
@@ -387,21 +425,28 @@ public final class ClusterStore implements Store {
       }
     }
 
-    private Entry overwrite(ClusterEntry existing, EntryAttributes wanted, Losses losses)
+    private Entry overwrite(
+        ClusterEntry existing, EntryAttributes wanted, boolean keepLinks, Losses losses)
         throws IOException {
       FileStatus old = existing.status();
       int mode = withExecutable(old.mode() & 0777, (wanted.mode() & 0100) != 0);
-      if (old.links() > 1) { // the other names keep their data
+      Restrictions restrictions = Restrictions.of(wanted);
+      if (old.links() > 1 && !keepLinks) { // the other names keep their data
         files.access(pinned(existing), /* permissions= */ 2);
         FileAcls acls = files.attributes().acl(pinned(existing));
         boolean sameOwners = old.uid() == caller().uid() && old.group().equals(caller().group());
         return publish(
-            wanted
-                .withMode(mode)
-                .withAcls(sameOwners ? acls.access() : acls.accessForNewOwner(), List.of()),
+            restrictions
+                .and(files.attributes().restrictions(old))
+                .applyTo(
+                    wanted
+                        .withMode(mode)
+                        .withAcls(
+                            sameOwners ? acls.access() : acls.accessForNewOwner(), List.of())),
             /* replace= */ true,
             losses);
       }
+      declare(restrictions, keepLinks);
       FileStatus status =
           controls(existing)
               ? file.replace(
@@ -432,8 +477,20 @@ public final class ClusterStore implements Store {
     }
 
     /// Replaces the data of the existing file, as [StagedFile#replace(FileStatus)] does.
-    public FileStatus replace(FileStatus expected) throws SkerryException {
+    ///
+    /// @param restrictions those of the data's source
+    /// @param keepLinks whether the file's share links go on to publish the new data
+    public FileStatus replace(FileStatus expected, Restrictions restrictions, boolean keepLinks)
+        throws SkerryException {
+      declare(restrictions, keepLinks);
       return file.replace(expected);
+    }
+
+    private void declare(Restrictions restrictions, boolean keepLinks) {
+      file.restrictOnReplace(restrictions);
+      if (!keepLinks) {
+        file.endLinksOnReplace();
+      }
     }
 
     @Override

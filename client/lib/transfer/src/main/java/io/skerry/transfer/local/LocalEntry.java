@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.Umask;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
@@ -212,17 +213,20 @@ final class LocalEntry implements Entry {
                 at, status, text -> omitted.report(text.replace(at + ": ", file + ": "))));
     List<AclEntry> acl = decodeAcl(xattrs.remove(PosixAcl.ACCESS));
     List<AclEntry> defaults = decodeAcl(xattrs.remove(PosixAcl.DEFAULT));
-    return new EntryAttributes(
-        mode(),
-        Optional.of(status.atime()),
-        Optional.of(mtime()),
-        Optional.of(Integer.toUnsignedString(uid())),
-        Optional.of(Integer.toUnsignedString(status.gid())),
-        xattrs,
-        acl,
-        defaults,
-        /* inherit= */ false,
-        /* mirrored= */ false);
+    var attributes =
+        new EntryAttributes(
+            mode(),
+            Optional.of(status.atime()),
+            Optional.of(mtime()),
+            Optional.of(Integer.toUnsignedString(uid())),
+            Optional.of(Integer.toUnsignedString(status.gid())),
+            xattrs,
+            acl,
+            defaults,
+            /* inherit= */ false,
+            /* mirrored= */ false);
+    return attributes.withFromUmask(
+        attributes.isOwnerOnly() && Umask.isOwnerOnly(Umask.ofProcess(), isDirectory()));
   }
 
   private List<AclEntry> decodeAcl(byte @Nullable [] value) throws IOException {

@@ -16,7 +16,8 @@ public record Creation(Location target, Body body, EntryAttributes attributes, b
   /// @param data a heap buffer, from offset 0 to its limit
   public record Regular(ByteBuffer data) implements Body {}
 
-  /// An empty directory. Only its owner can access it, unless the attributes have a default ACL.
+  /// An empty directory. Unless the attributes have a default ACL, it is owner-only and gets just
+  /// their restrictions.
   public record Directory() implements Body {}
 
   /// A symbolic link with exactly this text.

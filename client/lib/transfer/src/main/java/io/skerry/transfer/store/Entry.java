@@ -25,6 +25,11 @@ public interface Entry {
     return true;
   }
 
+  /// Returns whether the entry itself has a share.
+  default boolean hasShares() {
+    return false;
+  }
+
   /// Returns the owner's ID, as an unsigned value.
   int uid();
 
@@ -51,6 +56,7 @@ public interface Entry {
   String linkTarget() throws IOException;
 
   /// Reads mode, times, owners, user xattrs and ACLs. Accounts are names or decimal IDs.
+  /// [EntryAttributes#fromUmask] is set if the entry is owner-only without being private.
   ///
   /// @param omitted told about xattrs that cannot be represented
   EntryAttributes attributes(Losses omitted) throws IOException;

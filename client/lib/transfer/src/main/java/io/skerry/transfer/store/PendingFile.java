@@ -27,8 +27,12 @@ public interface PendingFile extends Closeable {
   Entry publish(EntryAttributes attributes, boolean replace, Losses losses) throws IOException;
 
   /// Like [#publish], for a target that [Store#isShared]. It keeps its permissions; `attributes`
-  /// supplies the modification time, the xattrs and whether the file is executable.
-  default Entry overwrite(EntryAttributes attributes, Losses losses) throws IOException {
+  /// supplies the modification time, the xattrs, whether the file is executable, and further
+  /// restrictions.
+  ///
+  /// @param keepLinks whether the target's share links go on to publish the new content
+  default Entry overwrite(EntryAttributes attributes, boolean keepLinks, Losses losses)
+      throws IOException {
     return publish(attributes, /* replace= */ true, losses);
   }
 

@@ -81,8 +81,19 @@ public interface Store {
     return Optional.empty();
   }
 
-  /// Returns whether an entry is shared with other users, by an ACL or because one of them owns it.
-  /// A copy then replaces only its content.
+  /// Returns whether the store shares entries by location, so that an owner-only mode alone
+  /// withholds nothing.
+  default boolean supportsShares() {
+    return false;
+  }
+
+  /// Returns who else can reach an existing directory, as far as the caller can see.
+  default Audience audience(String directory) throws IOException {
+    return Audience.NONE;
+  }
+
+  /// Returns whether an entry itself is shared with other users: by a share, by an ACL, or because
+  /// one of them owns it. A copy then replaces only its content.
   default boolean isShared(Entry existing) throws IOException {
     return false;
   }

@@ -3,7 +3,6 @@ package io.skerry.transfer.tree;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
-import io.skerry.client.ShareStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
@@ -20,6 +19,7 @@ import io.skerry.transfer.store.Location;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Iterator;
@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /// Moves and copies files and trees within a cluster, as a file manager does: also between
 /// namespaces, and without merging directories or replacing anything that the caller did not name.
@@ -54,7 +55,7 @@ public final class EntryMover {
   }
 
   /// Copies an entry. Within a namespace, the copy is a clone and no data is transferred. It is
-  /// shared like its new directory, and not like the source.
+  /// shared like its new directory, except that it has the source's [Restrictions].
   ///
   /// @param source read without following a final symbolic link
   /// @return whether the copy is complete; otherwise the listener was told why
@@ -71,6 +72,7 @@ public final class EntryMover {
   public boolean move(FileStatus source, Target target) throws IOException {
     check(source, target);
     Optional<FileStatus> replaced = target.replaced();
+    boolean linked = replaced.isPresent() && isLinked(target.path());
     try {
       files.rename(
           PinnedPath.of(source),
@@ -82,12 +84,14 @@ public final class EntryMover {
       }
       return copyAndDelete(source, target);
     }
-    if ((source.mode() & 077) == 0 && (files.stat(target.path()).mode() & 070) != 0) {
-      listener.warned(
-          target.path()
-              + " was private, and is now in a shared directory whose members can read it");
+    if (linked && !isLinked(target.path())) {
+      listener.linksEnded(target.path());
     }
     return true;
+  }
+
+  private boolean isLinked(String path) throws SkerryException {
+    return store.audience(Location.of(path).parentPath()).linkedFiles().contains(path);
   }
 
   private void check(FileStatus source, Target target) throws SkerryException {
@@ -116,29 +120,27 @@ public final class EntryMover {
 
   private boolean copyAndDelete(FileStatus source, Target target) throws IOException {
     files.access(files.realPath(Location.of(source.path()).parentPath()), WRITE);
-    List<ShareStatus> shares = files.shares().list(source.path());
-    long before = fingerprint(source);
+    List<String> shared = new ArrayList<>();
+    long before = fingerprint(source, shared::add);
     if (!transfer(source, target)) {
       listener.warned(source.path() + " was kept, because its copy is incomplete");
       return false;
     }
-    if (fingerprint(files.stat(PinnedPath.of(source))) != before) {
+    if (fingerprint(files.stat(PinnedPath.of(source)), path -> {}) != before) {
       throw SkerryException.of(
           ErrorCode.VERSION_CONFLICT,
           source.path(),
           "was kept, because it changed while it was copied");
     }
     files.deleteTree(source.isRegular() ? files.ifDataUnchanged(source) : PinnedPath.of(source));
-    shares.stream()
-        .flatMap(it -> it.path().stream())
-        .filter(it -> (it + '/').startsWith(source.path() + '/'))
-        .distinct()
-        .forEach(it -> listener.warned("the shares of " + it + " did not move; share it again"));
+    shared.forEach(it -> listener.warned("the shares of " + it + " did not move; share it again"));
     return true;
   }
 
   /// Returns a value that changes with the names and the data in a tree.
-  private long fingerprint(FileStatus root) throws IOException {
+  ///
+  /// @param shared receives the paths of the entries that have shares
+  private long fingerprint(FileStatus root, Consumer<String> shared) throws IOException {
     long hash = 0;
     Deque<Iterator<FileStatus>> levels = new ArrayDeque<>();
     levels.push(List.of(root).iterator());
@@ -150,6 +152,9 @@ public final class EntryMover {
         }
         FileStatus entry = levels.getFirst().next();
         hash = hash * 1_000_003 + Objects.hash(entry.path(), entry.versionId(), entry.mtime());
+        if (entry.hasShares()) {
+          shared.accept(entry.path());
+        }
         if (entry.isDirectory()) {
           levels.push(files.list(entry.path()).iterator());
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Lists, adds and removes the shares of directories, as `skerry share` does.
+/// Lists, adds and removes the shares of files and directories, as `skerry share` does.
 final class ShareRoutes {
 
   /// @param grantee `user:NAME` or `group:NAME`
@@ -39,9 +39,9 @@ final class ShareRoutes {
     routes.post("/api/shares/remove", call -> remove(call.json(Removal.class)));
   }
 
-  /// Returns the shares at, above and below a path.
+  /// Returns the shares at and above a path.
   private List<ShareStatus> list(ClusterPath path) throws SkerryException {
-    return skerry.files().shares().list(path.text()).stream()
+    return skerry.files().shares().covering(path.text()).stream()
         .filter(it -> it.path().isPresent())
         .toList();
   }

@@ -19,6 +19,7 @@ import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Sha256;
+import io.skerry.transfer.cluster.ClusterStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -74,7 +75,8 @@ final class UploadRoutes {
 
   /// @param existing for each candidate, the entry that has its name
   /// @param versioned whether there is such an entry and its namespace keeps versions
-  record Plan(List<Optional<Existing>> existing, boolean versioned) {}
+  /// @param linked the paths of those entries that have a public link
+  record Plan(List<Optional<Existing>> existing, boolean versioned, List<String> linked) {}
 
   /// @param modified milliseconds since the epoch
   /// @param replace the ID of the version that the user agreed to replace, or empty
@@ -121,11 +123,28 @@ final class UploadRoutes {
       List<Optional<Existing>> existing = parallel.map(candidates, this::find);
       Optional<Existing> any = existing.stream().flatMap(Optional::stream).findAny();
       if (any.isEmpty()) {
-        return new Plan(existing, false);
+        return new Plan(existing, false, List.of());
       }
       ClusterPath path = ClusterPath.parse(any.get().status().path());
-      return new Plan(existing, path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0);
+      return new Plan(
+          existing, path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0, linked(existing));
     }
+  }
+
+  private List<String> linked(List<Optional<Existing>> existing) throws SkerryException {
+    Map<String, Set<String>> byFolder = new HashMap<>();
+    List<String> linked = new ArrayList<>();
+    for (Existing file : existing.stream().flatMap(Optional::stream).toList()) {
+      String path = file.status().path();
+      String folder = path.substring(0, path.lastIndexOf('/'));
+      if (file.status().isRegular() && !byFolder.containsKey(folder)) {
+        byFolder.put(folder, new ClusterStore(skerry).audience(folder).linkedFiles());
+      }
+      if (byFolder.getOrDefault(folder, Set.of()).contains(path)) {
+        linked.add(path);
+      }
+    }
+    return linked;
   }
 
   /// Leaves it to the upload to report an invalid name or a refusal, which fails only that file.
@@ -182,7 +201,7 @@ final class UploadRoutes {
         Optional<Instant> mtime =
             call.optionalQuery("modified").map(Long::parseLong).map(Instant::ofEpochMilli);
         return replaced.isPresent()
-            ? staged.replace(replaced.get())
+            ? replace(staged, replaced.get(), keepsLinks(call))
             : staged.publish(attributes(hasDefaultAcl(path.parent()), false, mtime), false);
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.QUOTA_EXCEEDED) {
@@ -191,6 +210,19 @@ final class UploadRoutes {
         throw e;
       }
     }
+  }
+
+  /// The parameter `keepLinks` lets the public links of replaced files serve the new content.
+  private static boolean keepsLinks(Call call) {
+    return call.optionalQuery("keepLinks").filter("true"::equals).isPresent();
+  }
+
+  private static FileStatus replace(StagedFile staged, FileStatus old, boolean keepLinks)
+      throws SkerryException {
+    if (!keepLinks) {
+      staged.endLinksOnReplace();
+    }
+    return staged.replace(old);
   }
 
   /// Compares only with the whole quota, because the usage includes abandoned uploads, which the
@@ -266,11 +298,12 @@ final class UploadRoutes {
       for (Entry entry : entries) {
         contents.add(body.readNBytes(entry.size()));
       }
-      return store(entries, contents);
+      return store(entries, contents, keepsLinks(call));
     }
   }
 
-  private List<Outcome> store(List<Entry> entries, List<byte[]> contents) throws IOException {
+  private List<Outcome> store(List<Entry> entries, List<byte[]> contents, boolean keepLinks)
+      throws IOException {
     Outcome[] outcomes = new Outcome[entries.size()];
     Map<Integer, NewEntry> created = new LinkedHashMap<>();
     List<Integer> replaced = new ArrayList<>();
@@ -295,7 +328,8 @@ final class UploadRoutes {
               ? notCreated(entries.get(i), failure)
               : Outcome.CREATED;
     }
-    parallel.forEach(replaced, i -> outcomes[i] = replace(entries.get(i), contents.get(i)));
+    parallel.forEach(
+        replaced, i -> outcomes[i] = replace(entries.get(i), contents.get(i), keepLinks));
     return List.of(outcomes);
   }
 
@@ -330,12 +364,12 @@ final class UploadRoutes {
     }
   }
 
-  private Outcome replace(Entry entry, byte[] content) throws SkerryException {
+  private Outcome replace(Entry entry, byte[] content, boolean keepLinks) throws SkerryException {
     try {
       FileStatus old = findReplaced(ClusterPath.parse(entry.path()), entry.replace()).orElseThrow();
       try (StagedFile staged = files.stage(entry.path(), "", /* resume= */ false)) {
         staged.write(content, 0, content.length);
-        staged.replace(old);
+        replace(staged, old, keepLinks);
       }
       return Outcome.CREATED;
     } catch (SkerryException e) {
@@ -347,7 +381,7 @@ final class UploadRoutes {
     return files.attributes().defaultAcl(directory.text()).isPresent();
   }
 
-  /// A default ACL, which every shared folder has, takes the place of the umask 022.
+  /// A default ACL takes the place of the umask 022.
   private static EntryAttributes attributes(
       boolean defaultAcl, boolean directory, Optional<Instant> mtime) {
     int mode = DefaultAcl.creationMode(0644, directory);

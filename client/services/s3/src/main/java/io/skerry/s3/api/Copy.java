@@ -185,12 +185,17 @@ final class Copy {
   }
 
   /// Appends a range, and returns those digests of the source that still apply.
-  private static ContentTag append(
+  private ContentTag append(
       ObjectWriter writer,
       OpenObject object,
       ByteRange range,
       Optional<ChecksumAlgorithm> algorithm)
       throws IOException {
+    if (object.content().isPresent()) {
+      String copy = target.directory() + '/' + call.key();
+      writer.restrict(
+          new CopiedRestrictions(call.files(), source.directory(), copy).of(sourceKey, object));
+    }
     if (range.length() > 0) {
       writer.copy(object, range.offset(), range.length());
     }

@@ -2,9 +2,11 @@ package io.skerry.client.internal.namespace;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.EntryAttributesInfo;
+import io.skerry.proto.rpc.RestrictionsInfo;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +41,14 @@ public final class EntryAttributesMapper {
             message.addXattrsBuilder().setName(name).setValue(ByteString.copyFrom(value)));
     attributes.acl().forEach(entry -> message.addAcl(AttributeCalls.message(entry)));
     attributes.defaultAcl().forEach(entry -> message.addDefaultAcl(AttributeCalls.message(entry)));
+    return message.build();
+  }
+
+  public static RestrictionsInfo message(Restrictions restrictions) {
+    var message = RestrictionsInfo.newBuilder().setOwnerOnly(restrictions.isPrivate());
+    restrictions
+        .exclusions()
+        .forEach(entry -> message.addExclusions(AttributeCalls.message(entry)));
     return message.build();
   }
 

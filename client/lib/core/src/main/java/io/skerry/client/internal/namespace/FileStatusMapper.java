@@ -41,7 +41,8 @@ public final class FileStatusMapper {
         attributes.getHoleBytes(),
         attributes.getAclId(),
         attributes.getPrivateWithAcl()
-            || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()));
+            || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()),
+        attributes.getHasShares());
   }
 
   /// Returns a status with the version that the caller wrote. A response may already include

@@ -6,6 +6,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileVersions;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Restrictions;
 import io.skerry.client.StagedFile;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.VersionedName;
@@ -114,28 +115,32 @@ public final class VersionCalls implements FileVersions {
     VersionStatus newest = version(file, entries.get(0));
     RemotePath target = isLink(file) ? expandLinks(file) : file;
     if (!newest.current()) {
+      // Their former permissions are unknown, so they are private.
       createPrivateDirectories(target.parent());
     }
     try (StagedFile staged = files.stage(target.text(), "", false)) {
       if (source.size() > 0) {
         staged.append(source.path(), source.version(), 0, source.size());
       }
+      Restrictions restrictions = files.attributes().restrictions(source);
+      staged.restrictOnReplace(restrictions);
       return newest.current()
           ? staged.replace(newest.status())
-          : recreate(staged, newest.status(), entries.get(0).getPermissionsChanged());
+          : recreate(
+              staged,
+              newest.status(),
+              restrictions.and(files.attributes().restrictions(newest.status())),
+              entries.get(0).getPermissionsChanged());
     }
   }
 
-  /// The former permissions are unknown. A share would open a directory that is created with any
-  /// permissions for its owner, so the mode is set afterward.
   private void createPrivateDirectories(RemotePath directory) throws SkerryException {
     if (directory.isNamespaceRoot() || files.exists(directory.text())) {
       return;
     }
     createPrivateDirectories(directory.parent());
     try {
-      FileStatus created = files.createDirectory(directory.text(), 0);
-      files.setMode(directory.text(), created.mode() | OWNER_ONLY);
+      files.createDirectory(directory.text(), OWNER_ONLY);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
@@ -143,7 +148,8 @@ public final class VersionCalls implements FileVersions {
     }
   }
 
-  private FileStatus recreate(StagedFile staged, FileStatus last, boolean permissionsChanged)
+  private FileStatus recreate(
+      StagedFile staged, FileStatus last, Restrictions restrictions, boolean permissionsChanged)
       throws SkerryException {
     EntryAttributes restricted =
         EntryAttributes.ofMode(last.mode() & OWNER_ONLY)
@@ -159,18 +165,20 @@ public final class VersionCalls implements FileVersions {
                 last.hasAcl() ? files.attributes().acl(last.path()).access() : List.of(),
                 List.of());
     try {
-      return staged.publish(exact, false);
+      return staged.publish(restrictions.applyTo(exact), false);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      // Another user's file stays shared with those that its ACL names, and with that user.
+      // Another user's file stays shared with the members of a share, with those that its ACL
+      // names, and with that user.
       return staged.publish(
-          last.hasAcl()
-              ? restricted
-                  .withMode(exact.mode() & 0777)
-                  .withAcls(files.attributes().acl(last.path()).accessForNewOwner(), List.of())
-              : restricted,
+          restrictions.applyTo(
+              last.hasAcl()
+                  ? restricted
+                      .withMode(exact.mode() & 0777)
+                      .withAcls(files.attributes().acl(last.path()).accessForNewOwner(), List.of())
+                  : restricted),
           false);
     }
   }

@@ -2,8 +2,10 @@ package io.skerry.client.internal.object;
 
 import io.skerry.client.DataRun;
 import io.skerry.client.FileReader;
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.namespace.EntryAttributesMapper;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.Failures;
@@ -44,6 +46,7 @@ final class RemoteObjectWriter implements ObjectWriter {
   private final boolean large;
   private byte[] buffer;
   private int buffered;
+  private Restrictions restrictions = Restrictions.NONE;
   private Optional<StagedWriter> staged = Optional.empty();
 
   /// @param target a request with the bucket and key
@@ -121,6 +124,11 @@ final class RemoteObjectWriter implements ObjectWriter {
     stream(reader, to, end);
   }
 
+  @Override
+  public void restrict(Restrictions added) {
+    restrictions = restrictions.and(added);
+  }
+
   private void stream(FileReader reader, long from, long to) throws SkerryException {
     byte[] bytes = new byte[(int) Math.min(to - from, COPY_BYTES)];
     try (InputStream in = reader.stream(from, to - from)) {
@@ -161,6 +169,7 @@ final class RemoteObjectWriter implements ObjectWriter {
   }
 
   private ObjectInfo commit(PutObjectRequest.Builder request) throws SkerryException {
+    request.setRestrictions(EntryAttributesMapper.message(restrictions));
     if (staged.isEmpty()) {
       Optional<ObjectInfo> written =
           SmallUpload.tryCommit(

@@ -3,6 +3,7 @@ package io.skerry.client.internal.write;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Restrictions;
 import io.skerry.client.StagedFile;
 import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
@@ -41,6 +42,8 @@ public final class StagedWriter implements StagedFile {
   private final boolean resumable;
   private final Map<Source, PendingRanges> sources = new LinkedHashMap<>();
   private long position;
+  private Restrictions restrictions = Restrictions.NONE;
+  private boolean endLinks;
 
   /// Whether the file has been published or discarded.
   private boolean finished;
@@ -239,6 +242,16 @@ public final class StagedWriter implements StagedFile {
   }
 
   @Override
+  public synchronized void restrictOnReplace(Restrictions added) {
+    restrictions = restrictions.and(added);
+  }
+
+  @Override
+  public synchronized void endLinksOnReplace() {
+    endLinks = true;
+  }
+
+  @Override
   public String inodePath() {
     return writer.inodePath().text();
   }
@@ -247,6 +260,7 @@ public final class StagedWriter implements StagedFile {
       throws SkerryException {
     flush(/* resumePoint= */ false);
     request.setFile(path.reference()).setStaged(reference());
+    request.setRestrictions(EntryAttributesMapper.message(restrictions)).setEndLinks(endLinks);
     request.getExpectedBuilder().setInode(expected.inode()).setVersion(expected.version());
     StatReply reply =
         calls.mutateFile(

@@ -107,7 +107,8 @@ function Browse({ place, params, can }) {
             <//>`}
         </div>
       <//>`}
-    <${folder ? Folder : FileView} entry=${entry} place=${place} params=${params} can=${can} />`;
+    <${folder ? Folder : FileView} entry=${entry} place=${place} params=${params} can=${can}
+      reload=${query.reload} />`;
 }
 
 const VIEWS = new Map([['history', History], ['trash', Trash], ['diagnosis', Diagnosis]]);

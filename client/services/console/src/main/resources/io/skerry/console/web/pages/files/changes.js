@@ -44,9 +44,9 @@ function describeDeletion(entries, { retentionMillis: retention, versioned }) {
 /** Says who else is affected. Deleting must stay possible if that cannot be found out. */
 async function describeAudience(entries) {
   const parent = entries[0].path.replace(/\/[^/]*$/, '');
-  const affected = (endpoint) => get(endpoint, { path: parent })
+  const shared = entries.some(({ hasShares }) => hasShares);
+  const linked = await get('/api/links', { path: parent })
     .then((all) => all.some((it) => entries.some(({ path }) => isWithin(it.path, path))), () => false);
-  const [shared, linked] = await Promise.all(['/api/shares', '/api/links'].map(affected));
   return (shared ? ' The people with whom it is shared lose it too.' : '') +
     (linked ? ' Its public links end permanently, even if you restore it.' : '');
 }

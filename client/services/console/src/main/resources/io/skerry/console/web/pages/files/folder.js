@@ -67,10 +67,11 @@ function sortable(column, current, params) {
   return { ...column, order, title: html`<a href=${target}>${column.title}<${Icon} name="chevron" /></a>` };
 }
 
-function Listing({ page, params, selection, shared, linked, context }) {
+function Listing({ page, params, selection, linked, context }) {
   const nameCell = (entry) => html`
     <${EntryName} type=${entry.type} name=${entry.name} href=${link(entry.path)}>
-      ${shared.has(entry.path) && html`<${Badge} tone="info">Shared<//>`}
+      ${entry.hasShares && html`<${Badge} tone="info">Shared<//>`}
+      ${entry.isPrivate && html`<${Badge}>Private<//>`}
       ${linked.has(entry.path) && html`<${Badge} tone="warn">Public link<//>`}
       ${entry.linkTarget && html`<div class="muted small">Link to <${Name} text=${entry.linkTarget} /></div>`}
       <${Summary} entry=${entry} />
@@ -104,20 +105,17 @@ function Listing({ page, params, selection, shared, linked, context }) {
 export function Folder({ entry, place: { path, snapshot }, params, can }) {
   const { q: text, sort, after } = params;
   const query = useQuery(text ? null : '/api/files/list', { path, sort, after });
-  const shares = useQuery(snapshot ? null : '/api/shares', { path });
   const links = useQuery(snapshot ? null : '/api/links', { path });
   const selection = useSelection(query.data?.entries ?? []);
   function done() {
     selection.clear();
     query.reload();
-    shares.reload();
     links.reload();
   }
   useLayoutEffect(() => onUploaded(path, query.reload), [path]);
-  const shared = new Set(shares.data?.filter(({ role }) => role !== 'none').map((it) => it.path));
   const linked = new Set(links.data?.map((it) => it.path));
   const context = { snapshot, can, done };
-  const listing = (page) => html`<${Listing} ...${{ page, params, selection, shared, linked, context }} />`;
+  const listing = (page) => html`<${Listing} ...${{ page, params, selection, linked, context }} />`;
   return html`
     <div class="row toolbar folder-tools">
       <${SearchForm} params=${params} />

@@ -66,7 +66,7 @@ function Member({ share: { path, grantee, role, grantor }, inherited, editable, 
     </li>`;
 }
 
-function PeopleSection({ entry: { path, type }, onChange }) {
+function PeopleSection({ entry: { path, type, isPrivate }, onChange }) {
   const query = useQuery('/api/shares', { path });
   const can = useQuery('/api/files/access', { path }).data;
   const [{ busy, error, notes = [] }, setState] = useState({});
@@ -90,7 +90,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
     }
   }
   function members(all) {
-    const shares = all.filter((share) => isWithin(path, share.path));
+    const shares = all.filter((share) => (isPrivate ? share.path === path : isWithin(path, share.path)));
     if (shares.length === 0) return html`<p class="muted">Not shared with any user or group.</p>`;
     const member = (share, inherited = share.path !== path) => html`
       <${Member} key=${share.path + share.grantee} share=${share} inherited=${inherited} onChange=${change}
@@ -102,6 +102,7 @@ function PeopleSection({ entry: { path, type }, onChange }) {
   return html`
     <section class="stack">
       <h3>Users and groups</h3>
+      ${isPrivate && html`<p class="muted small">Private: the shares and links of the folders above do not apply.</p>`}
       ${can?.share && html`<${AddForm} busy=${busy} onAdd=${change} />`}
       ${error && html`<${Notice} tone="danger" title=${errorTitle(error)}>${error.message}<//>`}
       ${notes.map((note) => html`<${Notice} tone="warn">${note}<//>`)}

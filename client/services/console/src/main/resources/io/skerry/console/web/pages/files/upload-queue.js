@@ -169,8 +169,8 @@ export function onUploaded(folder, listener) {
   return () => completions.removeEventListener(folder, listener);
 }
 
-export function replace(items) {
-  items.forEach((item) => Object.assign(item, { replace: item.existing.versionId, attempts: 0 }));
+export function replace(items, keepLinks = false) {
+  items.forEach((item) => Object.assign(item, { replace: item.existing.versionId, keepLinks, attempts: 0 }));
   run(items);
 }
 

@@ -73,14 +73,14 @@ async function isIdentical(task, item, first) {
 
 /** Finds the files whose names are taken. */
 export async function check(items, task) {
-  const { existing, versioned } = await plan(task, items, 0);
+  const { existing, versioned, linked } = await plan(task, items, 0);
   async function decide(item, found) {
     if (!found) return { state: 'queued', replace: undefined };
     if (found.status.versionId === item.replace) return { state: 'queued' };
     // After a lost response, the file is this upload's own.
     if (await isIdentical(task, item, found)) return { state: item.attempts ? 'done' : 'identical' };
     if (item.copy) return { state: 'again', copy: item.copy + 1 };
-    return { state: 'conflict', existing: found.status, versioned };
+    return { state: 'conflict', existing: found.status, versioned, linked: linked.includes(found.status.path) };
   }
   const failed = (error) => ({ state: 'failed', error });
   return Promise.all(items.map((item, i) => decide(item, existing[i]).catch(failed)));
@@ -97,10 +97,11 @@ export async function sendBatch(items, task) {
     modified: item.file?.lastModified ?? 0,
     replace: item.replace ?? '',
   }));
+  const keepLinks = readable.every((item) => item.keepLinks || !item.replace);
   const manifest = new Blob([JSON.stringify({ entries })]);
   const body = new Blob([manifest, ...readable.map((item) => contents[items.indexOf(item)])]);
   const outcomes = await persist(task, ({ signal, alive }) =>
-    upload('/api/files/upload-batch', { manifest: manifest.size }, body, {
+    upload('/api/files/upload-batch', { manifest: manifest.size, keepLinks }, body, {
       signal,
       onProgress(sent) {
         alive();
@@ -120,14 +121,14 @@ export async function sendBatch(items, task) {
  * verified again before it is sent, so the data of two different files is never joined.
  */
 export async function sendPieces([item], task) {
-  const { file, size, replace } = item;
+  const { file, size, replace, keepLinks } = item;
   const digests = [];
   for (let offset = 0; offset < size; offset += PIECE_BYTES) {
     task.signal.throwIfAborted();
     digests.push(await digest(await read(file, offset)));
   }
   item.tag = `console:${await digest(new TextEncoder().encode(digests.join()))}`;
-  const params = { path: pathOf(item), tag: item.tag, size, modified: file.lastModified, replace };
+  const params = { path: pathOf(item), tag: item.tag, size, modified: file.lastModified, replace, keepLinks };
 
   // After a failure, a request without data asks how much has arrived.
   const send = (offset, data) => persist(task, ({ signal, alive, attempt }) =>

@@ -8,6 +8,7 @@ import { toast } from '../../ui/dialogs.js';
 import { Icon } from '../../ui/icons.js';
 import { RowAction } from './controls.js';
 import { Name, printable } from './names.js';
+import { nameOf, parentOf } from './paths.js';
 import { canCancel, cancel, clear, enqueue, keepBoth, queue, replace, retry } from './upload-queue.js';
 import { pathOf } from './upload-requests.js';
 
@@ -103,6 +104,18 @@ export function UploadButton({ path }) {
     <${Button} kind="primary" icon="upload" onClick=${() => files.current.click()}>Upload<//>`;
 }
 
+/** The button that chooses new content for the file at `path`. It needs no access to the folder. */
+export function ReplaceButton({ path }) {
+  const input = useRef();
+  function pick({ target }) {
+    enqueue(parentOf(path), [...target.files].map((file) => ({ name: nameOf(path), file })));
+    target.value = '';
+  }
+  return html`
+    <input type="file" hidden ref=${input} onChange=${pick} />
+    <${Button} small icon="upload" onClick=${() => input.current.click()}>Upload new version<//>`;
+}
+
 const sentBytes = ({ size, task }) => Math.round(size * (task.share ?? 0));
 
 function Progress({ item }) {
@@ -149,9 +162,12 @@ const Question = ({ conflicts }) => html`
       ${conflicts.every(({ versioned }) => versioned)
         ? 'A replaced file keeps its version history.'
         : 'The content of a replaced file is lost, because this namespace keeps no versions.'}
+      ${conflicts.some(({ linked }) => linked) && ' Replacing a file ends its public link, unless you keep it.'}
     </p>
     <div class="row">
       <${Button} small onClick=${() => replace(conflicts)}>Replace<//>
+      ${conflicts.some(({ linked }) => linked) && html`
+        <${Button} small onClick=${() => replace(conflicts, true)}>Replace and keep links<//>`}
       <${Button} small onClick=${() => keepBoth(conflicts)}>Keep both<//>
       <${Button} small onClick=${() => cancel(conflicts)}>Skip<//>
     </div>
