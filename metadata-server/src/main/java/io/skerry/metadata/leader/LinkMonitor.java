@@ -7,10 +7,13 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.LinkLocation;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.types.MirrorConfig;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -77,6 +80,17 @@ public final class LinkMonitor {
     }
   }
 
+  /// Returns whether a mirror may still bring a link's target, with a round or a failback. The site
+  /// that has the target ends the link then.
+  private static boolean mayArrive(Mirror mirror, Credential link, boolean bound) {
+    boolean imported = link.origin().isImported();
+    return mirror.config().isReceiving()
+        ? imported || bound
+        : imported
+            && bound
+            && (mirror.role() == MirrorConfig.Role.PEER || mirror.promotion().promoted());
+  }
+
   /// A replica that lags might not have the target yet, so the read is linearizable.
   private void findMissing(Namespace namespace, List<Credential> links)
       throws InterruptedException {
@@ -87,11 +101,10 @@ public final class LinkMonitor {
     CompletableFuture<View> pending = replica.get().linearizableView();
     try {
       View view = pending.get(1, TimeUnit.SECONDS);
-      // The primary ends its links, and a target may not have been copied yet.
-      boolean receiving =
-          view.mirrors(namespace.id()).stream().anyMatch(it -> it.config().isReceiving());
+      List<Mirror> mirrors = view.mirrors(namespace.id());
+      boolean bound = LinkScope.areBound(view, namespace.id());
       links.stream()
-          .filter(link -> !receiving || !link.origin().isImported())
+          .filter(link -> mirrors.stream().noneMatch(it -> mayArrive(it, link, bound)))
           .filter(link -> LinkLocation.find(view.forHistory(), namespace.id(), link).isEmpty())
           .forEach(link -> missing.add(link.id()));
     } catch (ExecutionException | TimeoutException e) {

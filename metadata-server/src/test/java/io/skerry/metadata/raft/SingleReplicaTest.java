@@ -31,15 +31,18 @@ import io.skerry.metadata.leader.SimulatedExecutor;
 import io.skerry.metadata.leader.TaskSchedule;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.Credential;
+import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -53,6 +56,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Job;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SyncJobStatus;
@@ -65,6 +69,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -290,6 +295,55 @@ final class SingleReplicaTest {
           List.of("kept"), rows.current().links("demo").stream().map(Credential::id).toList());
       assertTrue(rows.current().isCredentialRevoked("file"));
     }
+  }
+
+  @Test
+  void linkWaitsForATargetThatAMirrorMayStillBring() throws Exception {
+    InstantSource clock = InstantSource.system();
+    GroupReplica root = startLeader(settings(0, "skerry-test"));
+    RootGroupCache rows = new RootGroupCache(root, clock);
+    try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT)) {
+      groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
+      GroupReplica data = groups.data().getFirst();
+      ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+      int namespace = map.namespaces().getFirst().id();
+      commit(data, map);
+      put(data, new Counter(Counter.Kind.LINKS_BOUND, namespace, 1));
+      put(root, map.namespaces().getFirst());
+      var imported = new CredentialOrigin("c", true, Map.of(namespace, "c"));
+      put(root, link("1", Optional.empty(), Credential.NEVER).withOrigin(imported));
+      put(root, link("2", Optional.empty(), Credential.NEVER));
+      LinkMonitor monitor = new LinkMonitor(groups, rows, clock);
+
+      for (var stage :
+          List.of(
+              Map.entry(mirror(namespace, MirrorConfig.Role.REPLICA, false), List.of("1", "2")),
+              Map.entry(mirror(namespace, MirrorConfig.Role.PEER, false), List.of("1")),
+              Map.entry(mirror(namespace, MirrorConfig.Role.PRIMARY, true), List.of("1")),
+              Map.entry(mirror(namespace, MirrorConfig.Role.PRIMARY, false), List.<String>of()))) {
+        put(data, stage.getKey());
+        monitor.step();
+        monitor.step();
+        assertEquals(
+            stage.getValue(), rows.current().links("demo").stream().map(Credential::id).toList());
+      }
+    }
+  }
+
+  private static Mirror mirror(int namespace, MirrorConfig.Role role, boolean promoted) {
+    var peer = new MirrorConfig.Peer("c", "far", "paris");
+    return new Mirror(
+        namespace,
+        0,
+        "id",
+        "one",
+        1,
+        new MirrorConfig(
+            role, Optional.empty(), 1, peer, "", MirrorConfig.Settings.DEFAULT, Optional.empty()),
+        new Mirror.Promotion(promoted, false),
+        Mirror.Fence.NONE,
+        Mirror.Snapshots.NONE,
+        new Mirror.Status(Optional.empty(), 0, ""));
   }
 
   private static Credential link(String id, Optional<Name> file, long expiresAtMillis) {

@@ -429,7 +429,8 @@ class StagedFilesTest {
         List.of(),
         /* inherit= */ false,
         /* replaceXattrs= */ false,
-        /* fromUmask= */ false);
+        /* fromUmask= */ false,
+        Optional.empty());
   }
 
   @ParameterizedTest

@@ -2,12 +2,10 @@ package io.skerry.testkit.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.AclEntry;
-import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.SnapshotDiff;
@@ -154,7 +152,7 @@ class DivergenceRescueTest extends TwoNamespaces {
       for (String name : List.of("shared/both", "shared/edited", "shared/moved")) {
         put(root + name, name, "alice", 0600);
       }
-      files.shares().add(root + "shared", "user:bob", NamespaceRole.READER, _ -> {});
+      share(root + "shared", "bob", NamespaceRole.READER);
     }
     putBoth("chmod", "renamed", "rewritten", "log");
     files.rename(a + "log", a + "log.1", false);
@@ -185,12 +183,9 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals("alice 640 new", show(b + "log"));
     assertEquals("alice 600 renamed", show(b + "renamed2"));
     assertEquals("alice 400 from a", show(b + "rewritten"));
-    for (String name : List.of("shared", "shared/both", "shared/edited", "shared/moved2")) {
-      FileAcls acls = files.attributes().acl(b + name);
-      assertFalse((acls.access() + " " + acls.defaults()).contains("bob"), name);
-    }
-    twoReaders.remove(1);
-    assertEquals(twoReaders, files.attributes().acl(b + "shared/both").access());
+    assertEquals(List.of(), shares(b));
+    assertEquals(
+        Set.copyOf(twoReaders), Set.copyOf(files.attributes().acl(b + "shared/both").access()));
   }
 
   @Test
@@ -221,15 +216,9 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals("alice 700", show(b + "closed"));
     assertEquals("alice 600 ", show(b + "added/private"));
     assertEquals("from a", tree("").get("added/doc"));
-    for (String name : List.of("/doc", "/dir", "/dir/new")) {
-      FileAcls added = files.attributes().acl(b + "added" + name);
-      int granted = name.equals("/dir") ? 7 : 6;
-      assertTrue(added.access().contains(new AclEntry(AclEntry.Tag.USER, "bob", granted)), name);
-      assertEquals(granted, added.status().mode() >> 3 & 7, name);
-      assertEquals(name.equals("/dir"), added.defaults().toString().contains("bob"), name);
-      FileAcls removed = files.attributes().acl(b + "removed" + name);
-      assertFalse((removed.access() + " " + removed.defaults()).contains("bob"), name);
-    }
+    assertEquals(List.of("added user:bob writer", "closed user:bob writer"), shares(b));
+    assertTrue(files.stat(b + "closed").isPrivate());
+    assertTrue(files.stat(b + "added/private").isPrivate());
   }
 
   @Test

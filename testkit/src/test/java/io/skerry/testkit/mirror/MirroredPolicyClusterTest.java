@@ -59,6 +59,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -167,8 +168,8 @@ class MirroredPolicyClusterTest {
     as(paris, "testator").setMode("/estate/will", 0600);
     runOnce(link);
 
-    admin(paris).setUid("testator", 5_001);
-    admin(lyon).setUid("testator", 5_002);
+    admin(paris).setUid("testator", 5_101);
+    admin(lyon).setUid("testator", 5_102);
     runOnce(link);
     assertEquals("all", read(as(lyon, "testator"), "/estate/will"));
 
@@ -208,6 +209,101 @@ class MirroredPolicyClusterTest {
     await().atMost(TIMEOUT).until(() -> files(lyon).shares().list("/team/open").isEmpty());
     assertDenied(lyon, "bob", "/team/open/f");
     sites.stopService(link);
+  }
+
+  @Test
+  void memberNeverReadsMoreAtTheReplica(@TempDir Path directory) throws IOException {
+    Path link = sites.mirror("steps");
+    admin(paris).grantRole("steps", "user:alice", WRITER);
+    FileSystem alice = as(paris, "alice");
+    for (String name : List.of("open", "later", "closing", "moved")) {
+      alice.createDirectory("/steps/" + name, 0755);
+    }
+    files(paris).shares().add("/steps/open", "user:bob", READER, _ -> {});
+    runOnce(link);
+    var tree =
+        new SharedTreeRounds(
+            "/steps",
+            alice,
+            new SharedTreeRounds.Views(files(paris), as(paris, "bob")),
+            new SharedTreeRounds.Views(files(lyon), as(lyon, "bob")));
+    try (Skerry from = Skerry.connect(LinkDirectory.read(link).local().config());
+        Skerry to = Skerry.connect(LinkDirectory.read(link).remote().config());
+        var replicator =
+            SnapshotReplicator.open(
+                new MirrorSide(from, "steps"),
+                new MirrorSide(to, "steps"),
+                directory.resolve("cache"),
+                0,
+                tree)) {
+      to.cluster().mirrors().acquire("steps", lyon.link("steps").id());
+      removeSecretsAndShare(tree, alice, replicator);
+      long seed = Long.getLong("seed", 1);
+      Random random = new Random(seed);
+      for (int round = 0; round < 8; round++) {
+        for (int i = 0; i < 8; i++) {
+          tree.changeRandomly(random);
+        }
+        tree.round(replicator, "-Dseed=" + seed + ", round " + round);
+      }
+    }
+  }
+
+  private static void removeSecretsAndShare(
+      SharedTreeRounds tree, FileSystem alice, SnapshotReplicator replicator) throws IOException {
+    for (String name : List.of("later/edited", "later/closed", "later/deleted", "moved/edited")) {
+      tree.write("/steps/" + name);
+    }
+    tree.round(replicator, "secrets");
+    tree.write("/steps/later/edited");
+    alice.setMode("/steps/later/closed", 0600);
+    alice.delete("/steps/later/deleted");
+    tree.share("/steps/later");
+    tree.write("/steps/moved/edited");
+    alice.rename("/steps/moved", "/steps/open/moved", false);
+    tree.round(replicator, "shared without the secrets");
+    assertFalse(as(lyon, "bob").trash().list("/steps/later").iterator().hasNext());
+  }
+
+  @Test
+  void sharesOfFilesUmasksAndOtherIdsSurviveRoleChanges() throws IOException {
+    Path link = sites.mirror("mixed");
+    admin(paris).grantRole("mixed", "user:alice", WRITER);
+    FileSystem alice = as(paris, "alice");
+    alice.createDirectory("/mixed/team", 0755);
+    write(alice, "/mixed/single", "one");
+    files(paris).shares().add("/mixed/team", "user:mallory", WRITER, _ -> {});
+    files(paris).shares().add("/mixed/single", "user:bob", READER, _ -> {});
+    write(as(paris, "mallory"), "/mixed/team/theirs", "offered");
+    alice.createDirectories("/mixed/team/umask", 0777, 077);
+    alice.createDirectory("/mixed/team/private", 0700);
+    for (String name : List.of("umask", "private")) {
+      write(alice, "/mixed/team/" + name + "/f", name);
+    }
+    runOnce(link);
+    write(alice, "/mixed/single", "two");
+    runOnce(link);
+    assertEquals(0, TwoSites.at(lyon, link).verify().divergent());
+    assertEquals(2, files(lyon).shares().list("/mixed").size());
+    assertDenied(lyon, "mallory", "/mixed/team/theirs");
+
+    failOverAfterMoving(link, "/mixed/team");
+    assertMixedAccess(lyon, "mallory.a");
+    var _ = TwoSites.at(paris, link).failback();
+    assertTrue(TwoSites.at(lyon, link).failback().complete());
+    assertMixedAccess(paris, "mallory");
+    unshare(paris, "/mixed/single");
+    runOnce(link);
+    assertDenied(lyon, "bob", "/mixed/single");
+  }
+
+  private static void assertMixedAccess(Site site, String member) throws IOException {
+    assertEquals(2, files(site).shares().list("/mixed").size());
+    assertEquals("two", read(as(site, "bob"), "/mixed/single"));
+    assertEquals("offered", read(as(site, member), "/mixed/team/theirs"));
+    assertEquals("umask", read(as(site, member), "/mixed/team/umask/f"));
+    assertDenied(site, member, "/mixed/team/private/f");
+    assertDenied(site, "bob", "/mixed/team/theirs");
   }
 
   private static void share(Site site, String directory, String grantee) throws IOException {
@@ -274,7 +370,6 @@ class MirroredPolicyClusterTest {
       assertEquals(0700, files(site).stat("/back/gone-a").mode());
     }
     assertTrue(result.contains("user:alice: reader (conflict: owner at a, reader at b)"), result);
-    assertTrue(result.contains("share of /back/new-a with user:bob: reader"), result);
     assertFalse(result.contains("not merged"), result);
   }
 
@@ -327,10 +422,13 @@ class MirroredPolicyClusterTest {
     files(paris).createDirectory(top, 0755);
     for (int i = 0; i < 40; i++) {
       share(paris, top + '/' + i, "user:bob");
+      admin(paris)
+          .createAccessToken(
+              "bob",
+              "deep",
+              TIMEOUT.multipliedBy(10),
+              Scopes.of(files(paris), top + '/' + i, true));
     }
-    admin(paris)
-        .createAccessToken(
-            "bob", "deep", TIMEOUT.multipliedBy(10), Scopes.of(files(paris), top + "/0", true));
     for (int i = 0; i < 4; i++) {
       String below = "/deep/next" + directory.substring("/deep".length());
       files(paris).createDirectories(below, 0755);
@@ -348,20 +446,19 @@ class MirroredPolicyClusterTest {
         ChangePreview.of(
                 lyon.admin(), List.of(replica), SiteOperations.Change.FAILOVER, false, false)
             .toString()
-            .contains("not mirrored: the shares"));
+            .contains("not mirrored: credential"));
+    assertEquals(42, files(lyon).shares().list("/deep").size());
     assertEquals("/deep/short", read(as(lyon, "bob"), "/deep/short/f"));
   }
 
-  /// Moves a directory as an incomplete round does, and returns the output of the failover.
-  private static String failOverAfterMoving(Path link, String directory) throws IOException {
+  /// Moves a directory as an incomplete round does, and fails over.
+  private static void failOverAfterMoving(Path link, String directory) throws IOException {
     MirrorLink row = lyon.link(LinkDirectory.read(link).remote().namespace());
     try (Skerry service = Skerry.connect(LinkDirectory.read(link).remote().config())) {
       service.cluster().mirrors().acquire(row.namespace(), row.id());
       service.files().rename(directory, directory + "-moved", false);
     }
-    List<String> lines = new CopyOnWriteArrayList<>();
-    var _ = new MirrorOperations(lyon.admin(), row, Optional.empty(), lines::add).failover(false);
-    return String.join("\n", lines);
+    var _ = new MirrorOperations(lyon.admin(), row, Optional.empty(), _ -> {}).failover(false);
   }
 
   @Test
@@ -394,9 +491,9 @@ class MirroredPolicyClusterTest {
     admin(lyon).updateNamespace("apps", NamespaceSettings.of(SNAPSHOTS_WEEKLY, 4));
     runOnce(link);
 
-    String progress = failOverAfterMoving(link, "/apps/bucket");
+    failOverAfterMoving(link, "/apps/bucket");
 
-    assertTrue(progress.endsWith("share add for: /apps/bucket"), progress);
+    assertEquals(List.of("/apps/bucket"), shared(lyon, "apps"));
     NamespaceSettings settings = admin(lyon).namespace("apps").settings();
     assertEquals(500_000, settings.get(QUOTA_BYTES));
     assertEquals(Duration.ofDays(3), settings.get(TRASH));

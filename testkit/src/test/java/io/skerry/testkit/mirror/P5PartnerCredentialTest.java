@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ConsoleGateway;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialStatus;
@@ -38,6 +40,7 @@ import io.skerry.testkit.mirror.TwoSites.Site;
 import io.skerry.testkit.s3.TestGateway;
 import io.skerry.testkit.security.TestIssuer;
 import io.skerry.testkit.signon.MockProvider;
+import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -175,6 +178,47 @@ class P5PartnerCredentialTest {
       TwoSites.at(sites.b(), link).failover(false);
       put(s3, bucket, "new");
       put(s3, TestGateway.newBucket(s3), "new");
+    }
+  }
+
+  @Test
+  void linksFollowSavesAndRecreatedDirectoriesAtThePartner() throws Exception {
+    try (Skerry consoleA = console(sites.a());
+        Skerry consoleB = console(sites.b());
+        Skerry alice = sites.a().cluster().connect("alice")) {
+      consoleA.files().extension(ConsoleGateway.class).register("https://a.example");
+      Path link = mirror("press");
+      FileSystem files = alice.files();
+      files.createDirectory("/press/kit", 0755);
+      files.createDirectory("/press/drafts", 0755);
+      for (String name : List.of("kit/logo", "kit/private", "drafts/note")) {
+        Contents.write(files, "/press/" + name, new byte[1]);
+      }
+      files.setMode("/press/kit/private", 0600);
+      Duration ttl = TIMEOUT.multipliedBy(10);
+      String folder = files.shares().createLink("/press/kit", ttl, "", "").url();
+      String file = files.shares().createLink("/press/drafts/note", ttl, "", "").url();
+      TwoSites.runOnce(link);
+      files.rename("/press/drafts/note", "/press/note", false);
+      files.removeDirectory("/press/drafts");
+      Contents.write(files, "/press/note.tmp", new byte[2]);
+      files.rename("/press/note.tmp", "/press/note", true);
+      TwoSites.runOnce(link);
+      // The failover must create this directory again.
+      admin(sites.b()).mirrors().acquire("press", sites.b().link("press").id());
+      sites.b().admin().files().rename("/press/kit", "/press/held", false);
+      TwoSites.at(sites.b(), link).failover(false);
+
+      ConsoleGateway atB = consoleB.files().extension(ConsoleGateway.class);
+      ConsoleGateway.OpenLink kit = atB.openLink(folder.substring(folder.lastIndexOf('/') + 1));
+      ConsoleGateway.OpenLink note = atB.openLink(file.substring(file.lastIndexOf('/') + 1));
+      try (Skerry visitor = kit.client();
+          Skerry reader = note.client()) {
+        assertEquals(
+            List.of("logo"),
+            visitor.files().list(kit.path()).toList().stream().map(FileStatus::name).toList());
+        assertEquals(2, Contents.read(reader.files(), note.path()).length);
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -100,6 +101,20 @@ abstract class TwoNamespaces {
 
   void tag(String path, String name) throws IOException {
     files.attributes().set(path, name, new byte[] {1}, FileAttributes.SetMode.ANY);
+  }
+
+  void share(String path, String user, NamespaceRole role) throws IOException {
+    files.shares().add(path, "user:" + user, role, _ -> {});
+  }
+
+  /// Returns the shares of a namespace, with paths relative to `root`.
+  List<String> shares(String root) throws IOException {
+    return files.shares().list(root).stream()
+        .filter(it -> it.path().isPresent())
+        .map(it ->
+            it.path().orElseThrow().substring(root.length()) + ' ' + it.grantee() + ' ' + it.role())
+        .sorted()
+        .toList();
   }
 
   /// Returns the owner, the mode and any content.

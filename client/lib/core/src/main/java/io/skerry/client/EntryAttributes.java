@@ -25,6 +25,8 @@ import java.util.Optional;
 ///   then removed, and a numeric ID that belongs to an account here is an INVALID_ARGUMENT.
 /// @param fromUmask whether `mode` is only the result of a umask. An owner-only mode then does not
 ///   make the entry private, and no mode makes a private entry shared.
+/// @param sharing replaces that of the entry; for administrators and mirror identities. A cluster
+///   ignores it until its upgrade from 0.1.0 is finalized.
 public record EntryAttributes(
     int mode,
     Optional<Instant> atime,
@@ -36,7 +38,8 @@ public record EntryAttributes(
     List<AclEntry> defaultAcl,
     boolean inherit,
     boolean mirrored,
-    boolean fromUmask) {
+    boolean fromUmask,
+    Optional<EntrySharing> sharing) {
   public EntryAttributes {
     xattrs = Map.copyOf(xattrs);
     acl = List.copyOf(acl);
@@ -55,7 +58,19 @@ public record EntryAttributes(
       List<AclEntry> defaultAcl,
       boolean inherit,
       boolean mirrored) {
-    this(mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, false);
+    this(
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        false,
+        Optional.empty());
   }
 
   /// Returns attributes with these permission bits and no ACL.
@@ -87,7 +102,18 @@ public record EntryAttributes(
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
     return new EntryAttributes(
-        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, fromUmask);
+        newMode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with other timestamps.
@@ -103,7 +129,8 @@ public record EntryAttributes(
         defaultAcl,
         inherit,
         mirrored,
-        fromUmask);
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with another owner and group.
@@ -119,13 +146,25 @@ public record EntryAttributes(
         defaultAcl,
         inherit,
         mirrored,
-        fromUmask);
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with other extended attributes.
   public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit, mirrored, fromUmask);
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        newXattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with other ACLs.
@@ -141,24 +180,75 @@ public record EntryAttributes(
         newDefaultAcl,
         inherit,
         mirrored,
-        fromUmask);
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with [#inherit] set.
   public EntryAttributes inheriting() {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true, mirrored, fromUmask);
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        true,
+        mirrored,
+        fromUmask,
+        sharing);
   }
 
   /// Returns a copy with another value of [#fromUmask].
   public EntryAttributes withFromUmask(boolean value) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored, value);
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        value,
+        sharing);
+  }
+
+  /// Returns a copy with other sharing.
+  public EntryAttributes withSharing(Optional<EntrySharing> newSharing) {
+    return new EntryAttributes(
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask,
+        newSharing);
   }
 
   /// Returns a copy with [#mirrored] set.
   public EntryAttributes asMirrored() {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, true, fromUmask);
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        true,
+        fromUmask,
+        sharing);
   }
 }

@@ -33,6 +33,8 @@ import java.util.Optional;
 ///   Shares and links of the directories above do not apply to a private entry, and its copies must
 ///   be private too. An owner-only mode that a umask caused does not count
 /// @param hasShares whether the entry itself is shared, as opposed to a directory above it
+/// @param sharing for mirror links; empty for other users than administrators, and instead of
+///   [EntrySharing#NONE]. A namespace's root has it if the cluster's format level can store it
 public record FileStatus(
     String path,
     String name,
@@ -56,7 +58,8 @@ public record FileStatus(
     long holeBytes,
     long aclId,
     boolean isPrivate,
-    boolean hasShares) {
+    boolean hasShares,
+    Optional<EntrySharing> sharing) {
   /// Creates a status that is private if its mode is owner-only.
   public FileStatus(
       String path,
@@ -103,7 +106,8 @@ public record FileStatus(
         holeBytes,
         aclId,
         (mode & 077) == 0,
-        false);
+        false,
+        Optional.empty());
   }
 
   /// The unit of [#blocks], in bytes.

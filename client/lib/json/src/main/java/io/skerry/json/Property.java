@@ -1,6 +1,7 @@
 package io.skerry.json;
 
 import io.skerry.client.AclEntry;
+import io.skerry.client.FileStatus;
 import io.skerry.client.TrashedFile;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -21,6 +22,9 @@ record Property(String key, Method accessor, Format format) {
         protected List<Property> computeValue(Class<?> type) {
           List<Property> properties = new ArrayList<>();
           for (RecordComponent component : type.getRecordComponents()) {
+            if (type == FileStatus.class && component.getName().equals("sharing")) {
+              continue; // only for mirrors
+            }
             Method accessor = component.getAccessor();
             accessor.setAccessible(true); // front ends keep their own records private
             properties.add(new Property(key(component), accessor, format(component)));

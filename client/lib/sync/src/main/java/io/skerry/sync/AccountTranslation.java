@@ -2,6 +2,7 @@ package io.skerry.sync;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.EntrySharing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import java.util.ArrayList;
@@ -55,10 +56,23 @@ public interface AccountTranslation {
     return toCommon(true, status.group(), OptionalInt.of(status.gid()));
   }
 
+  /// Returns the sharing of an entry, with the accounts of its shares in their common form.
+  default EntrySharing sharing(FileStatus status) throws SkerryException {
+    EntrySharing own = status.sharing().orElse(EntrySharing.NONE);
+    List<EntrySharing.Grant> grants = new ArrayList<>();
+    for (EntrySharing.Grant grant : own.grants()) {
+      grants.add(
+          grant.withAccounts(
+              toCommon(grant.isGroup(), grant.grantee(), OptionalInt.empty()),
+              toCommon(false, grant.grantor(), OptionalInt.empty())));
+    }
+    return own.withPublication(grants, own.links());
+  }
+
   /// Returns a name or decimal ID that this cluster accepts.
   String fromCommon(boolean isGroup, String common);
 
-  /// Translates the owners and ACLs of attributes for this cluster.
+  /// Translates the owners, ACLs and shares of attributes for this cluster.
   default EntryAttributes fromCommon(EntryAttributes common) {
     UnaryOperator<AclEntry> entry =
         it ->
@@ -68,7 +82,16 @@ public interface AccountTranslation {
                     fromCommon(it.tag() == AclEntry.Tag.GROUP, it.name()),
                     it.permissions())
                 : it;
+    UnaryOperator<EntrySharing.Grant> grant =
+        it ->
+            it.withAccounts(
+                fromCommon(it.isGroup(), it.grantee()), fromCommon(false, it.grantor()));
     return common
+        .withSharing(
+            common
+                .sharing()
+                .map(
+                    it -> it.withPublication(it.grants().stream().map(grant).toList(), it.links())))
         .withOwners(
             common.owner().map(it -> fromCommon(false, it)),
             common.group().map(it -> fromCommon(true, it)))

@@ -209,7 +209,7 @@ final class LinkSession implements Closeable {
         "snapshots",
         () -> {
           if (isUsable()) {
-            rounds.snapshots().poll();
+            rounds.poll();
           }
         });
     repeat("sites", this::relaySites);
@@ -316,7 +316,7 @@ final class LinkSession implements Closeable {
     if (rounds.needsRepair() || link.local().row().epoch() != link.remote().row().epoch()) {
       schedule.request();
     }
-    boolean changed = progress.hasChanges() || rounds.snapshots().hasChanges();
+    boolean changed = progress.hasChanges() || rounds.hasChanges();
     long delay = schedule.delay(now(), link.rows().settings().interval().toMillis(), changed);
     if (delay <= 0) {
       round(step);
@@ -395,6 +395,9 @@ final class LinkSession implements Closeable {
     try {
       // A promotion must know the earlier handovers, and a demoted side must learn of the new one.
       sites.relay();
+      if (step.action() == Action.CATCH_UP) {
+        UpgradeMonitor.requireNoLoss(link, step.side());
+      }
       new RoleChanges(link, this::copyWithAccess).execute(step);
       sites.relay();
       error = "";

@@ -1,8 +1,5 @@
 package io.skerry.mirror;
 
-import io.skerry.client.FileStatus;
-import io.skerry.client.FileSystem;
-import io.skerry.client.LinkPolicy;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.MirrorRecoveryPoint;
@@ -12,26 +9,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 /// Undoes an incomplete round at a PROMOTING side. Copies no data, so it needs no free space.
 final class RecoveryPointRestore implements RestoreListener {
-  private static final int MAX_LISTED = 50;
-
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   private volatile Optional<String> safetySnapshot = Optional.empty();
 
-  private final FileSystem files;
-
-  /// The directories with an ACL that were created again, which no share follows.
-  private final SortedSet<String> recreated = new ConcurrentSkipListSet<>();
-
-  private RecoveryPointRestore(FileSystem files) {
-    this.files = files;
-  }
+  private RecoveryPointRestore() {}
 
   /// Makes the live tree equal to the recovery point, if there is one.
   ///
@@ -44,17 +30,16 @@ final class RecoveryPointRestore implements RestoreListener {
       return Optional.empty();
     }
     progress.accept("undoing an incomplete round");
-    RecoveryPointRestore result = new RecoveryPointRestore(side.client().files());
+    RecoveryPointRestore result = new RecoveryPointRestore();
     SnapshotRestore restore =
-        SnapshotRestore.of(
-            side.client(), side.row().namespace(), point.get().snapshot(), List.of());
+        SnapshotRestore.of(side.client(), side.row().namespace(), point.get().snapshot(), List.of())
+            .withSharing();
     restore.run(result);
     if (!result.failures.isEmpty()) {
       // At a quota, a file fits only after the files that the round added have been removed.
       result.failures.clear();
       restore.run(result);
     }
-    result.describeLostShares().ifPresent(progress);
     if (!result.failures.isEmpty()) {
       String message =
           "%d paths cannot return to the recovery point, such as %s"
@@ -76,32 +61,7 @@ final class RecoveryPointRestore implements RestoreListener {
   }
 
   @Override
-  public void completed(Action action, String path) {
-    try {
-      if (action == Action.CREATE) {
-        FileStatus entry = files.stat(path, LinkPolicy.NO_FOLLOW);
-        if (entry.isDirectory() && entry.hasAcl()) {
-          recreated.add(path);
-        }
-      }
-    } catch (SkerryException e) {
-      recreated.add(path);
-    }
-  }
-
-  private Optional<String> describeLostShares() {
-    List<String> tops =
-        recreated.stream()
-            .filter(it -> !recreated.contains(it.substring(0, it.lastIndexOf('/'))))
-            .toList();
-    return tops.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            ("warning: %d directories were created again, and have lost any shares in them; check"
-                    + " skerry getfacl and repeat skerry share add for: %s")
-                .formatted(
-                    tops.size(), String.join(", ", tops.stream().limit(MAX_LISTED).toList())));
-  }
+  public void completed(Action action, String path) {}
 
   @Override
   public void conflict(String path) {

@@ -112,7 +112,7 @@ final class RoleChanges {
       primary.preserve(before);
     }
     String site = link.rows().site(side);
-    // Removals and quotas must precede the files, and the shares of new directories follow them.
+    // Removals and quotas must precede the files. Shares of 0.1.0 need their directories.
     Set<String> policy = new LinkedHashSet<>(mergePolicy(old, primary).notices());
     DivergenceRescue.Result result =
         DivergenceRescue.run(old.tree(), base, last, primary.tree(), site);
@@ -123,7 +123,7 @@ final class RoleChanges {
             ? "\nits changes were merged; the snapshot %s at %s has the earlier state"
                 .formatted(before, link.rows().site(side.other()))
             : "")
-        + section("roles, shares and settings that changed at " + site, List.copyOf(policy))
+        + section("roles and settings that changed at " + site, List.copyOf(policy))
         + (shares.omissions().isEmpty()
             ? ""
             : section("shares that were not merged", shares.omissions()))

@@ -1,5 +1,6 @@
 package io.skerry.mirror;
 
+import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.MirrorPlanner.Step;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorConfig.Settings;
@@ -36,6 +37,7 @@ final class Rounds implements Closeable {
   private final LinkProgress progress;
   private final AccessRelay access;
   private final RecoveryPoints recoveryPoints;
+  private final UpgradeMonitor upgrades;
   private final Set<String> divergent = ConcurrentHashMap.newKeySet();
 
   private boolean merged;
@@ -50,6 +52,7 @@ final class Rounds implements Closeable {
     this.link = link;
     this.progress = progress;
     this.recoveryPoints = new RecoveryPoints(link);
+    this.upgrades = new UpgradeMonitor(link);
   }
 
   /// Copies a new snapshot of `from`. If that is complete, it becomes the recovery point.
@@ -57,6 +60,7 @@ final class Rounds implements Closeable {
   /// @throws IOException also if a path could not be copied
   SyncReport copy(Side from) throws IOException {
     SnapshotReplicator replicator = openOneWay(from);
+    upgrades.roundStarted();
     progress.roundStarted();
     SyncReport report =
         recoveryPoints.advance(
@@ -100,6 +104,7 @@ final class Rounds implements Closeable {
       merged = true;
     }
     Scan scan = retry ? Scan.RETRY : Scan.CHANGES;
+    upgrades.roundStarted();
     progress.roundStarted();
     SyncReport report = replicator.sync(takeDivergent().isEmpty() ? scan : Scan.FULL);
     progress.roundEnded(failures(report), replicator.conflicts().size());
@@ -182,6 +187,17 @@ final class Rounds implements Closeable {
   /// Makes the next round examine these paths again.
   void repair(Collection<String> paths) {
     divergent.addAll(paths);
+  }
+
+  /// Looks for the changes that no change feed reports.
+  void poll() throws SkerryException {
+    upgrades.poll();
+    snapshots().poll();
+  }
+
+  /// Returns whether [#poll] has found something to copy.
+  boolean hasChanges() {
+    return upgrades.hasChanges() || snapshots().hasChanges();
   }
 
   SnapshotCopier snapshots() {

@@ -1,8 +1,10 @@
 package io.skerry.metadata.command.access;
 
+import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.account.AccountHistory;
 import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.chunk.ShareIndex;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
@@ -11,8 +13,10 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.AccountKey;
+import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,20 +33,20 @@ import java.util.stream.Stream;
 public record AccountExport(
     List<CarriedAccount> accounts, List<User> users, List<AccountKey> unrecorded) {
   /// Computes the export from the root group.
-  public static AccountExport of(StateReader state, Namespace namespace, String partner) {
+  ///
+  /// @param grantees see [#grantees]
+  public static AccountExport of(
+      StateReader state, Namespace namespace, Set<Share.Grantee> grantees, String partner) {
     AccountIndex index = new AccountIndex(state);
     Set<Integer> uids = new TreeSet<>();
     Set<Integer> gids = new TreeSet<>(namespace.roles().groups().keySet());
     gids.add(namespace.gid());
-    namespace.roles().shares().stream()
-        .map(Share::grantee)
-        .filter(it -> it.tag() == Acl.Tag.GROUP)
-        .forEach(it -> gids.add(it.id()));
+    grantees.stream().filter(it -> it.tag() == Acl.Tag.GROUP).forEach(it -> gids.add(it.id()));
     Set<Integer> populated = new TreeSet<>();
     for (User user : index.users()) {
       List<Integer> own = Stream.concat(Stream.of(user.gid()), user.groups().stream()).toList();
       populated.addAll(own);
-      if (hasAccess(Caller.of(state, user), namespace)
+      if (hasAccess(Caller.of(state, user), namespace, grantees)
           || index
               .get(false, user.uid())
               .filter(it -> it.partners().contains(partner))
@@ -63,10 +67,27 @@ public record AccountExport(
                 : uids.contains(it.id()));
   }
 
+  /// Returns the users and groups that have a share in a namespace. Reads one row for each.
+  ///
+  /// @param data the namespace's metadata group
+  public static Set<Share.Grantee> grantees(StateReader data, Namespace namespace) {
+    Set<Share.Grantee> grantees = new LinkedHashSet<>();
+    namespace.roles().shares().forEach(it -> grantees.add(it.grantee()));
+    RowRange<ShareIndex> all = ShareIndex.ofGrantees(namespace.id());
+    List<ShareIndex> next = data.scan(all, 1);
+    while (!next.isEmpty() && next.getFirst().kind() != ShareIndex.Kind.LINK) {
+      ShareIndex row = next.getFirst();
+      grantees.add(row.grantee());
+      var last = ShareIndex.key(namespace.id(), row.kind(), row.subject(), InodeId.MAX_NUMBER);
+      next = data.scan(all.after(last), 1);
+    }
+    return grantees;
+  }
+
   /// Returns whether a user has a role or a share in the namespace.
-  public static boolean hasAccess(Caller caller, Namespace namespace) {
+  public static boolean hasAccess(Caller caller, Namespace namespace, Set<Share.Grantee> grantees) {
     return Permissions.hasRole(caller, namespace, NamespaceRole.READER)
-        || namespace.roles().shares().stream().anyMatch(it -> caller.is(it.grantee()));
+        || caller.grantees().stream().anyMatch(grantees::contains);
   }
 
   private static AccountExport collect(

@@ -69,9 +69,11 @@ public record CreateEntry(
         state.put(
             created.withOwnership(created.ownership().withOrigin(inode.ownership().origin())));
       }
-      previous.ifPresent(it ->
-          new Saves(state, caller, nowNanos)
-              .afterUpload(inode.key(), it, new InodeId(it.parent())));
+      previous
+          .filter(_ -> attributes.get().sharing().isEmpty())
+          .ifPresent(it ->
+              new Saves(state, caller, nowNanos)
+                  .afterUpload(inode.key(), it, new InodeId(it.parent())));
     }
     return outcome;
   }

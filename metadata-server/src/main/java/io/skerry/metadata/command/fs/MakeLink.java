@@ -12,6 +12,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.inode.CarriedSharing;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -64,7 +65,8 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
       var offer =
           new MovedTree(state, caller).link(linked, new InodeId(file.parent()), slot.directory());
       // The other names stay as shared as they are.
-      if (file.sharing().offer() == Sharing.Offer.INHERITED) {
+      if (file.sharing().offer() == Sharing.Offer.INHERITED
+          && !CarriedSharing.isCopiedBy(state, caller, file.namespace())) {
         linked = linked.withSharing(file.sharing().withOffer(offer));
       }
     }

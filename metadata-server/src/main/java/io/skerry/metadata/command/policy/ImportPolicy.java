@@ -20,7 +20,6 @@ import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Applies the policy of a mirror link's other side in the root group. Outcome: the namespace ID.
@@ -28,8 +27,8 @@ import java.util.stream.Stream;
 /// @param link this side
 /// @param received with this cluster's IDs; becomes this side's baseline
 /// @param seenByPeer see [MirroredPolicy.Merge]; unused at a replica
-public record ImportPolicy(
-    long nowMillis, Mirror link, Baseline received, MirroredPolicy seenByPeer) implements Command {
+public record ImportPolicy(Mirror link, Baseline received, MirroredPolicy seenByPeer)
+    implements Command {
   /// Above the limits of one side, because a two-way link merges two.
   private static final int MAX_ENTRIES = 4 * Share.MAX_PER_NAMESPACE;
 
@@ -95,22 +94,8 @@ public record ImportPolicy(
                 carried.maxRows()));
   }
 
-  /// A share that is gone remains as an ended one, for the ACL entries in this side's trash.
-  private Namespace with(Namespace row, MirroredPolicy wanted) {
-    long expired = nowMillis - TimeUnit.SECONDS.toMillis(row.trashSeconds());
-    List<Share> ended =
-        row.roles().shares().stream()
-            .filter(it -> wanted.roles().share(it.directory(), it.grantee()).isEmpty())
-            .map(it -> it.hasEnded() ? it : it.removed(nowMillis))
-            .filter(it -> it.endedMillis() >= expired)
-            .toList();
-    List<Share> shares =
-        Stream.concat(
-                ended.stream().skip(Math.max(0, ended.size() - Share.MAX_PER_NAMESPACE)),
-                wanted.roles().shares().stream())
-            .toList();
+  private static Namespace with(Namespace row, MirroredPolicy wanted) {
     return StoredSettings.writeMirrored(
-        row.withOwner(wanted.uid(), wanted.gid()).withRoles(wanted.roles().withShares(shares)),
-        wanted.settings());
+        row.withOwner(wanted.uid(), wanted.gid()).withRoles(wanted.roles()), wanted.settings());
   }
 }

@@ -75,8 +75,10 @@ public record PublishStagedFile(
     state.delete(staged.key());
     attributes.apply(state, caller, linked, nowNanos);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
-    replaced.ifPresent(it ->
-        new Saves(state, caller, nowNanos).afterUpload(file.key(), it, slot.directory().id()));
+    replaced
+        .filter(_ -> attributes.sharing().isEmpty())
+        .ifPresent(it ->
+            new Saves(state, caller, nowNanos).afterUpload(file.key(), it, slot.directory().id()));
     return Outcome.done(file.id().value());
   }
 }

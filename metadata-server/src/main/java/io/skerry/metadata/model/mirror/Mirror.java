@@ -95,6 +95,12 @@ public record Mirror(
         && config.request().orElseThrow().kind() == MirrorConfig.Request.Kind.FAILBACK;
   }
 
+  /// Returns whether this side is a replica without a recovery point. Its tree then passes through
+  /// the primary's old snapshots, with their old permissions.
+  public boolean isInitialCopy() {
+    return role() == MirrorConfig.Role.REPLICA && snapshots.recoveryPoint().isEmpty();
+  }
+
   /// Returns whether this side is frozen and may have changes that the current primary lacks.
   public boolean isFormerPrimary() {
     return config

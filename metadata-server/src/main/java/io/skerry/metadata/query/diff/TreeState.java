@@ -140,6 +140,7 @@ final class TreeState {
     return List.of(
         inode.ownership(),
         SystemAttribute.settings(inode),
+        inode.sharing().withSaves(List.of()),
         inode.times().atimeNanos(),
         inode.times().mtimeNanos(),
         comparesCtime ? inode.times().ctimeNanos() : 0,

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.access.RecordExport;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -20,6 +21,7 @@ import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Sha256;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Gatherers;
 
 /// Builds, signs and encrypts access documents. Not thread-safe, because a document must get its
@@ -47,10 +49,12 @@ final class AccessExporter {
     }
     RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
     Namespace namespace = rows.namespace(context.namespace().name()).orElse(context.namespace());
+    Set<Share.Grantee> grantees =
+        shared.calls().scan(context.data(), view -> AccountExport.grantees(view, namespace));
     AccountExport accounts =
         context.isLocal(rows)
             ? new AccountExport(List.of(), List.of(), List.of())
-            : accounts(context, namespace);
+            : accounts(context, namespace, grantees);
     AccessDocument.Builder document =
         AccessDocument.newBuilder().setEpoch(config.epoch()).setFailback(failback);
     accounts.accounts().forEach(it -> document.addAccounts(AccessMessages.message(it)));
@@ -61,6 +65,7 @@ final class AccessExporter {
             context.link(),
             rows,
             accounts.users(),
+            grantees,
             request.getSnapshot());
     sections.forEach(section -> section.export(source, document));
     List<String> omissions = AccessMessages.summary(document.getOmissionsList());
@@ -82,10 +87,13 @@ final class AccessExporter {
   }
 
   /// Returns an export whose counters are all stored, so that none can be sent with two meanings.
-  private AccountExport accounts(LinkContext context, Namespace namespace) {
+  private AccountExport accounts(
+      LinkContext context, Namespace namespace, Set<Share.Grantee> grantees) {
     GroupReplica root = shared.resolver().root();
     AccountExport export =
-        shared.calls().scan(root, view -> AccountExport.of(view, namespace, context.partner()));
+        shared
+            .calls()
+            .scan(root, view -> AccountExport.of(view, namespace, grantees, context.partner()));
     List<AccountKey> keys = export.unrecorded();
     if (keys.isEmpty()) {
       return export;
@@ -94,7 +102,9 @@ final class AccessExporter {
         .gather(Gatherers.windowFixed(BATCH))
         .forEachOrdered(batch -> submit(context, new RecordExport(context.partner(), batch)));
     export =
-        shared.calls().scan(root, view -> AccountExport.of(view, namespace, context.partner()));
+        shared
+            .calls()
+            .scan(root, view -> AccountExport.of(view, namespace, grantees, context.partner()));
     if (!export.unrecorded().isEmpty()) {
       throw RpcException.retry("the accounts changed during their export");
     }

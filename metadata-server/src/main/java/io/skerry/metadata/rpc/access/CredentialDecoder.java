@@ -39,6 +39,9 @@ final class CredentialDecoder {
   private static final Pattern ACCESS_KEY_ID = Pattern.compile("SKRY[0-9A-F]{16}");
   private static final Pattern S3_SECRET = Pattern.compile("\\p{Graph}{40}");
 
+  /// The scope of a bound link. No inode has this ID, so the link reaches only what records it.
+  private static final InodeId NO_DIRECTORY = new InodeId(InodeId.MAX_NUMBER);
+
   private final RootGroupSnapshot rows;
   private final AccessTarget target;
   private final KeyRing keys;
@@ -58,21 +61,22 @@ final class CredentialDecoder {
   /// Returns empty if the link may not change the user.
   ///
   /// @param directories the local directories by the paths in the document
+  /// @param boundLinks whether to accept the share links that their targets record
   Optional<CredentialImportPlanner.Holder> holder(
-      CredentialHolderInfo info, Map<String, InodeId> directories) {
+      CredentialHolderInfo info, Map<String, InodeId> directories, boolean boundLinks) {
     Optional<User> user =
         info.getUid() == 0
             ? rows.userByUid(0)
             : Optional.ofNullable(target.users().get(info.getUid()));
     try {
-      return user.map(it -> holder(it, info, directories));
+      return user.map(it -> holder(it, info, directories, boundLinks));
     } catch (CodecException | IllegalArgumentException e) {
       throw RpcException.invalid("the access document has a malformed credential");
     }
   }
 
   private CredentialImportPlanner.Holder holder(
-      User user, CredentialHolderInfo info, Map<String, InodeId> directories) {
+      User user, CredentialHolderInfo info, Map<String, InodeId> directories, boolean boundLinks) {
     String cluster = rows.clusterId();
     List<Credential> credentials = new ArrayList<>();
     Set<String> withheld = new HashSet<>(info.getWithheldIdsList());
@@ -92,6 +96,13 @@ final class CredentialDecoder {
             new Activity(
                 user.name(), Optional.of(sent.kind()), sent.id(), carried.getLastActiveMillis()));
       }
+    }
+    if (boundLinks) {
+      info.getBoundLinksList().stream()
+          .map(CredentialDecoder::parse)
+          .filter(it -> it.kind() == CredentialKind.LINK && !it.origin().home().equals(cluster))
+          .forEach(
+              it -> credentials.add(translate(user, it, it.detail(), Optional.of(NO_DIRECTORY))));
     }
     return new CredentialImportPlanner.Holder(
         user,

@@ -17,10 +17,12 @@ import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.DirectoryMap;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.CarriedCredentialInfo;
 import io.skerry.proto.rpc.CarriedCredentials;
 import io.skerry.proto.rpc.CarriedProviderInfo;
+import io.skerry.proto.rpc.CredentialHolderInfo;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.MirrorConfig;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -83,7 +86,12 @@ final class CredentialExport {
             .scan(
                 shared.resolver().root(),
                 view -> users.stream().map(it -> read(view, it)).toList());
-    Map<String, String> paths = paths(stored, omissions);
+    boolean bound =
+        shared
+            .calls()
+            .read(source.data(), view -> LinkScope.areBound(view, source.namespace().id()));
+    Predicate<Credential> isBound = it -> bound && it.kind() == CredentialKind.LINK;
+    Map<String, String> paths = paths(stored, isBound.negate(), omissions);
     long pairedMillis =
         shared
             .calls()
@@ -92,32 +100,45 @@ final class CredentialExport {
             .orElse(0L);
     var carried = CarriedCredentials.newBuilder();
     for (Stored it : stored) {
-      var holder =
-          carried.addHoldersBuilder().setUid(it.user().uid()).addAllRevokedIds(it.revoked());
-      provider(it.user()).ifPresent(holder::setProvider);
-      boolean hasAccess =
-          AccountExport.hasAccess(source.rows().caller(it.user()), source.namespace());
-      int bytes = 0;
-      for (Credential credential : it.credentials()) {
-        if (hasAccess && bytes < MAX_BYTES_PER_USER) {
-          CarriedCredentialInfo info =
-              info(
-                  credential,
-                  paths,
-                  coarse(it.lastUses().getOrDefault(credential.id(), 0L), pairedMillis));
-          bytes += info.getSerializedSize();
-          holder.addCredentials(info);
-        } else {
-          holder.addWithheldIds(credential.id());
-        }
-      }
-      if (hasAccess && holder.getWithheldIdsCount() > 0) {
+      CredentialHolderInfo holder = holder(it, paths, isBound, pairedMillis);
+      carried.addHolders(holder);
+      int omitted = holder.getWithheldIdsCount() - holder.getBoundLinksCount();
+      if (omitted > 0 && hasAccess(it.user())) {
         omissions.accept(
-            "%d credential(s) of %s, who has too many"
-                .formatted(holder.getWithheldIdsCount(), it.user().name()));
+            "%d credential(s) of %s, who has too many".formatted(omitted, it.user().name()));
       }
     }
     return carried.build();
+  }
+
+  private boolean hasAccess(User user) {
+    return AccountExport.hasAccess(rows.caller(user), source.namespace(), source.grantees());
+  }
+
+  private CredentialHolderInfo holder(
+      Stored stored, Map<String, String> paths, Predicate<Credential> isBound, long pairedMillis) {
+    var holder =
+        CredentialHolderInfo.newBuilder()
+            .setUid(stored.user().uid())
+            .addAllRevokedIds(stored.revoked());
+    provider(stored.user()).ifPresent(holder::setProvider);
+    boolean hasAccess = hasAccess(stored.user());
+    int bytes = 0;
+    for (Credential credential : stored.credentials()) {
+      if (!hasAccess || bytes >= MAX_BYTES_PER_USER) {
+        holder.addWithheldIds(credential.id());
+        continue;
+      }
+      long lastUse = coarse(stored.lastUses().getOrDefault(credential.id(), 0L), pairedMillis);
+      CarriedCredentialInfo info = info(credential, paths, lastUse);
+      bytes += info.getSerializedSize();
+      if (isBound.test(credential)) {
+        holder.addBoundLinks(info).addWithheldIds(credential.id());
+      } else {
+        holder.addCredentials(info);
+      }
+    }
+    return holder.build();
   }
 
   /// Rounds a last use down to a day, so that active devices do not keep changing the document. It
@@ -170,11 +191,12 @@ final class CredentialExport {
   }
 
   /// Returns the paths of the scopes by the IDs of their credentials.
-  private Map<String, String> paths(List<Stored> stored, Consumer<String> omissions) {
+  private Map<String, String> paths(
+      List<Stored> stored, Predicate<Credential> needed, Consumer<String> omissions) {
     List<Credential> scoped =
         stored.stream()
             .flatMap(it -> it.credentials().stream())
-            .filter(it -> it.terms().scope().directory() != 0)
+            .filter(it -> it.terms().scope().directory() != 0 && needed.test(it))
             .toList();
     Map<String, String> paths = new HashMap<>();
     if (scoped.isEmpty()) {

@@ -11,6 +11,7 @@ import io.skerry.metadata.query.DirectoryMap;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.AccessDocument;
 import io.skerry.proto.rpc.CarriedCredentialInfo;
@@ -60,9 +61,10 @@ final class CredentialSection implements AccessSection {
     var decoder = new CredentialDecoder(rows, target, shared.keys(), this::secret);
     Optional<Map<String, InodeId>> translated = directories(target, document);
     Map<String, InodeId> directories = translated.orElse(Map.of());
+    boolean boundLinks = acceptsBoundLinks(target);
     List<CredentialImportPlanner.Holder> holders =
         document.getCredentials().getHoldersList().stream()
-            .flatMap(it -> decoder.holder(it, directories).stream())
+            .flatMap(it -> decoder.holder(it, directories, boundLinks).stream())
             .toList();
     var link =
         new CredentialImportPlanner.Link(
@@ -83,7 +85,18 @@ final class CredentialSection implements AccessSection {
       var command = new ImportCredentials(now, target.namespace().id(), target.partner(), batch);
       var _ = shared.mutations().submitWithoutSession(root, Caller.SERVICE, command);
     }
-    return paths(document).stream().allMatch(directories::containsKey);
+    return paths(document).stream().allMatch(directories::containsKey)
+        && (boundLinks
+            || document.getCredentials().getHoldersList().stream()
+                .allMatch(it -> it.getBoundLinksCount() == 0));
+  }
+
+  /// The initial copy of a replica passes through old snapshots, which a link must not publish.
+  private boolean acceptsBoundLinks(AccessTarget target) {
+    return !target.link().isInitialCopy()
+        && shared
+            .calls()
+            .read(target.data(), view -> LinkScope.areBound(view, target.namespace().id()));
   }
 
   private static List<String> paths(AccessDocument document) {

@@ -37,7 +37,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Carries a namespace's owner, roles, shares and settings.
+/// Carries a namespace's owner, roles and settings, and its shares of format level 1 until they are
+/// converted. Other shares travel with the files.
 record PolicySection(HandlerDependencies shared) implements AccessSection {
   @Override
   public void export(AccessSource source, AccessDocument.Builder document) {
@@ -160,7 +161,7 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   /// Returns whether anything changed.
   private boolean store(AccessTarget target, Baseline received, MirroredPolicy seenByPeer) {
     Mirror link = target.link();
-    var command = new ImportPolicy(shared.mutations().nowMillis(), link, received, seenByPeer);
+    var command = new ImportPolicy(link, received, seenByPeer);
     if (shared.calls().read(shared.resolver().root(), command::changes).isEmpty()) {
       return false;
     }

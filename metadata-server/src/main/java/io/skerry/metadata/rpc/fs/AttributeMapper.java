@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.RestrictionsInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -46,7 +47,10 @@ final class AttributeMapper {
         acl(message.getDefaultAclList()),
         message.getInherit(),
         message.getMirrored(),
-        message.getFromUmask());
+        message.getFromUmask(),
+        message.hasSharing()
+            ? Optional.of(SharingMapper.carried(message.getSharing(), names))
+            : Optional.empty());
   }
 
   Restrictions restrictions(RestrictionsInfo message) {

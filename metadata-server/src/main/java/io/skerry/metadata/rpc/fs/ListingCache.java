@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
+import io.skerry.metadata.rules.inode.CarriedSharing;
 import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.state.RejectedException;
@@ -32,7 +33,12 @@ final class ListingCache {
   private final Cache<PageKey, Optional<CachedPage>> pages;
 
   private record PageKey(
-      int namespace, InodeId directory, Optional<Name> after, int limit, boolean namesOnly) {}
+      int namespace,
+      InodeId directory,
+      Optional<Name> after,
+      int limit,
+      boolean namesOnly,
+      boolean withSharing) {}
 
   /// @param rootIndex index of the root group snapshot that supplied the user and group names
   private record CachedPage(ListReply reply, ListingDependencies dependencies, long rootIndex) {
@@ -65,7 +71,12 @@ final class ListingCache {
     }
     PageKey key =
         new PageKey(
-            directory.namespace(), directory.id(), query.after(), query.limit(), query.namesOnly());
+            directory.namespace(),
+            directory.id(),
+            query.after(),
+            query.limit(),
+            query.namesOnly(),
+            CarriedSharing.isAvailableTo(query.caller()));
     Optional<Optional<CachedPage>> slot = Optional.ofNullable(pages.getIfPresent(key));
     Optional<CachedPage> cached = slot.orElse(Optional.empty());
     if (cached.isPresent()

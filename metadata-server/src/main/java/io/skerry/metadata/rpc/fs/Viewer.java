@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.rules.inode.CarriedSharing;
 import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Privacy;
@@ -14,7 +15,12 @@ import io.skerry.proto.rpc.Attributes;
 record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
   Attributes attributes(Inode inode) {
     int mode = Privacy.shownMode(state, caller, inode);
-    return Attributes.newBuilder()
+    Attributes.Builder attributes = Attributes.newBuilder();
+    if (CarriedSharing.isAvailableTo(caller)) {
+      CarriedSharing.of(state, inode)
+          .ifPresent(it -> attributes.setSharing(SharingMapper.message(it, rows)));
+    }
+    return attributes
         .setInode(inode.id().value())
         .setType(io.skerry.proto.rpc.FileType.forNumber(inode.type().number()))
         .setMode(mode)

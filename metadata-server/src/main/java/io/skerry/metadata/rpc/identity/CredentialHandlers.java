@@ -409,8 +409,8 @@ public final class CredentialHandlers implements BindableService {
             .filter(it -> resolver.isInScope(it.name()))
             .flatMap(it ->
                 resolver.groups().group(it.group()).stream()
-                    .flatMap(data -> data.readApplied(view -> view.mirrors(it.id())).stream())
-                    .map(link -> new MirrorWarnings.Link(it, link.config())))
+                    .flatMap(data ->
+                        data.readApplied(view -> MirrorWarnings.Link.of(view, it)).stream()))
             .filter(it -> !it.config().peer().clusterId().equals(rows.clusterId()))
             .toList();
     return new MirrorWarnings(rows, links);

@@ -9,7 +9,9 @@ import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.CheckAccountChangeRequest;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.MirrorConfig;
@@ -32,7 +34,15 @@ import java.util.stream.Stream;
 /// reaches the primary, and an account's home undoes what widens it elsewhere ([AccountUpdate]).
 final class MirrorWarnings {
   /// This cluster's side of a link to another cluster.
-  record Link(Namespace namespace, MirrorConfig config) {}
+  ///
+  /// @param grantees the users and groups that have a share in the namespace
+  record Link(Namespace namespace, MirrorConfig config, Set<Share.Grantee> grantees) {
+    static List<Link> of(StateReader data, Namespace namespace) {
+      return data.mirrors(namespace.id()).stream()
+          .map(it -> new Link(namespace, it.config(), AccountExport.grantees(data, namespace)))
+          .toList();
+    }
+  }
 
   private static final String ADD_DEVICE = "user invite --add-device";
 
@@ -100,7 +110,8 @@ final class MirrorWarnings {
     String namespace = change.getNamespace();
     return primaries(it ->
             (namespace.isEmpty() || namespace.equals(it.namespace().name()))
-                && (AccountExport.hasAccess(rows.caller(user.withGroups(gids)), it.namespace())
+                && (AccountExport.hasAccess(
+                        rows.caller(user.withGroups(gids)), it.namespace(), it.grantees())
                     || (known.isEmpty() && isFormerPrimary(it.config()))))
         .map(peer ->
             ("this cluster is a replica of site %s, which does not learn of new users and"

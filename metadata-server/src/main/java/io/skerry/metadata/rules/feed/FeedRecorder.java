@@ -179,7 +179,8 @@ public final class FeedRecorder {
     boolean permissions =
         !previous.ownership().equals(current.ownership())
             || old.acl() != extras.acl()
-            || old.defaultAcl() != extras.defaultAcl();
+            || old.defaultAcl() != extras.defaultAcl()
+            || !old.sharing().withSaves(extras.sharing().saves()).equals(extras.sharing());
     boolean times =
         !entriesChanged
             && (previous.times().atimeNanos() != current.times().atimeNanos()

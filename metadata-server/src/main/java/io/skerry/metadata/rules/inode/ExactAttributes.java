@@ -30,6 +30,7 @@ import java.util.OptionalLong;
 /// @param xattrs extended attributes to set; others are kept unless `replaceXattrs` is set
 /// @param inherit whether to keep the mode and ACLs that a new inode has derived from its parent
 /// @param fromUmask whether `mode` is only the result of a umask, and so makes nothing private
+/// @param sharing replaces that of the inode
 public record ExactAttributes(
     int mode,
     OptionalLong atimeNanos,
@@ -41,7 +42,8 @@ public record ExactAttributes(
     List<Acl.Entry> defaultAcl,
     boolean inherit,
     boolean replaceXattrs,
-    boolean fromUmask) {
+    boolean fromUmask,
+    Optional<CarriedSharing> sharing) {
   /// Returns attributes with these permission bits and no ACL.
   public static ExactAttributes ofMode(int mode) {
     return new ExactAttributes(
@@ -55,7 +57,8 @@ public record ExactAttributes(
         List.of(),
         /* inherit= */ false,
         /* replaceXattrs= */ false,
-        /* fromUmask= */ false);
+        /* fromUmask= */ false,
+        Optional.empty());
   }
 
   /// Returns the mode as a program would request it for a new entry.
@@ -72,10 +75,15 @@ public record ExactAttributes(
     Permissions.requireOwner(caller, inode);
     Inode changed =
         withOrigin(state, inode, withAcls(state, inode.withOwnership(ownership(caller, inode))));
+    Optional<CarriedSharing> carried =
+        sharing.or(() -> CarriedSharing.whenMissing(state, caller, inode));
+    if (carried.isPresent()) {
+      changed = carried.get().applyTo(state, caller, changed, nowNanos);
+    }
     if (!changed.ownership().equals(inode.ownership())
         || changed.extras().acl() != inode.extras().acl()) {
       changed = Trash.withWatermark(state, FileKeys.markExposedIfRestricted(inode, changed));
-      changed = new Offers(state, caller).offeredInPlace(changed);
+      changed = carried.isPresent() ? changed : new Offers(state, caller).offeredInPlace(changed);
     }
     if (replaceXattrs) {
       ExtendedAttributes.deleteAll(state, changed);

@@ -3,6 +3,7 @@ package io.skerry.metadata.rules.inode;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
@@ -25,8 +26,15 @@ public final class Trash {
   /// or is deleted if the trash is disabled.
   ///
   /// @return the trash sequence number, or 0 if the inode was not trashed
-  public long remove(Caller caller, Dentry entry, Inode child) {
-    boolean last = child.isDirectory() || child.links() == 1;
+  public long remove(Caller caller, Dentry entry, Inode removed) {
+    boolean last = removed.isDirectory() || removed.links() == 1;
+    // A mirror replaces an inode to update it, and gives its shares and links to the new one.
+    Inode child =
+        last
+                && removed.sharing().isPublished()
+                && CarriedSharing.isCopiedBy(state, caller, removed.namespace())
+            ? removed.withSharing(Sharing.NONE.withOffer(removed.sharing().offer()))
+            : removed;
     boolean trashed = last && isEnabled(child.namespace());
     new VersionRecorder(state, child.namespace(), nowNanos)
         .beforeRemoval(caller, entry, child, trashed);

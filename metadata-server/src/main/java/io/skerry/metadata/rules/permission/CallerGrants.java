@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.chunk.ShareIndex;
-import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.state.StateReader;
@@ -52,7 +52,7 @@ public record CallerGrants(
     NamespaceRole shared = NamespaceRole.NONE;
     List<Share> legacy = new ArrayList<>();
     if (!caller.scope().isPrivileged()) {
-      shared = sharedRole(state, caller, namespace.id());
+      shared = isClosed(state, namespace) ? shared : sharedRole(state, caller, namespace.id());
       for (Share share : namespace.roles().shares()) {
         if (share.isActive() && caller.is(share.grantee())) {
           legacy.add(share);
@@ -66,8 +66,14 @@ public record CallerGrants(
             Permissions.userRole(caller, namespace),
             shared,
             legacy,
-            scope(state, caller, namespace),
+            scope(state, caller, namespace.id()),
             surveys);
+  }
+
+  /// A new replica has no roles, and its shares must admit nobody either. Reads no row elsewhere.
+  private static boolean isClosed(StateReader state, Namespace namespace) {
+    return namespace.roles().audience().isEmpty()
+        && state.mirrors(namespace.id()).stream().anyMatch(Mirror::isInitialCopy);
   }
 
   private static NamespaceRole sharedRole(StateReader state, Caller caller, int namespace) {
@@ -83,13 +89,12 @@ public record CallerGrants(
     return role;
   }
 
-  /// The link of a file follows it into other directories.
-  private static long scope(StateReader state, Caller caller, Namespace namespace) {
+  /// A link follows its file into other directories, and its directory to a mirror's copy.
+  static long scope(StateReader state, Caller caller, int namespace) {
     return caller
         .link()
-        .filter(it -> it.file().isPresent())
-        .flatMap(it -> it.target(state, namespace.id(), caller.scope()))
-        .map(Inode::parent)
+        .flatMap(it -> it.target(state, namespace, caller.scope()))
+        .map(it -> it.isDirectory() ? it.id().value() : it.parent())
         .orElse(caller.scope().directory());
   }
 

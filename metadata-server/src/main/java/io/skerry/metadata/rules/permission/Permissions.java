@@ -164,10 +164,11 @@ public final class Permissions {
 
   /// Returns false if the caller is confined to a directory that has been deleted.
   public static boolean scopeExists(StateReader state, Caller caller, int namespace) {
-    return !caller.isConfined()
-        || Ancestry.of(
-                state.forHistory(), namespace, new InodeId(caller.scope().directory()), MAX_DEPTH)
-            .isPresent();
+    if (!caller.isConfined()) {
+      return true;
+    }
+    var directory = new InodeId(CallerGrants.scope(state.forHistory(), caller, namespace));
+    return Ancestry.of(state.forHistory(), namespace, directory, MAX_DEPTH).isPresent();
   }
 
   /// Requires [#scopeExists], for an operation that resolves no path.

@@ -130,9 +130,9 @@ final class AccountImportTest {
                   new byte[40],
                   1)
               .withRoles(roles);
-      AccountExport export = AccountExport.of(store, namespace, to.name);
+      AccountExport export = AccountExport.of(store, namespace, Set.of(), to.name);
       ok(new RecordExport(to.name, export.unrecorded()));
-      assertEquals(List.of(), AccountExport.of(store, namespace, to.name).unrecorded());
+      assertEquals(List.of(), AccountExport.of(store, namespace, Set.of(), to.name).unrecorded());
       return export.accounts();
     }
 

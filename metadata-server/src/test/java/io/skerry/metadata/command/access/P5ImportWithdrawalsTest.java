@@ -28,6 +28,7 @@ import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class P5ImportWithdrawalsTest {
   }
 
   private void sendAccounts() {
-    AccountExport export = AccountExport.of(primary.store(), primary.namespace(), "b");
+    AccountExport export = AccountExport.of(primary.store(), primary.namespace(), Set.of(), "b");
     primary.ok(new RecordExport("b", export.unrecorded()));
     Map<Integer, List<AccountKey>> groups = new TreeMap<>();
     export.accounts().stream()

@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +47,8 @@ class PreconditionTest {
         List.of(),
         /* inherit= */ false,
         /* replaceXattrs= */ false,
-        /* fromUmask= */ false);
+        /* fromUmask= */ false,
+        Optional.empty());
   }
 
   private Unlink deleteIf(Inode seen) {

@@ -360,7 +360,7 @@ class MirrorCommandsTest {
         NamespaceUpdates.of(
             ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1)));
     Mirror replica = fixture.store().get(Mirror.key(NAMESPACE, 0)).orElseThrow();
-    fixture.runOk(new ImportPolicy(0, replica, Baseline.NONE, MirroredPolicy.INITIAL));
+    fixture.runOk(new ImportPolicy(replica, Baseline.NONE, MirroredPolicy.INITIAL));
     assertDone(write(SERVICE));
     fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
     assertEquals(List.of(), snapshots());

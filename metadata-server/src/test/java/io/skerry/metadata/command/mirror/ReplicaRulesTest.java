@@ -130,7 +130,8 @@ class ReplicaRulesTest {
             List.of(),
             false,
             true,
-            /* fromUmask= */ false);
+            /* fromUmask= */ false,
+            Optional.empty());
     return new SetExactAttributes(fixture.tick(), caller, at(path), attributes);
   }
 
@@ -158,7 +159,7 @@ class ReplicaRulesTest {
 
   private void importSettings(NamespaceSettings settings) {
     var policy = new MirroredPolicy(ALICE.uid(), ALICE.gid(), Roles.OPEN, settings);
-    fixture.runOk(new ImportPolicy(0, link(), new Baseline(policy, 1), MirroredPolicy.INITIAL));
+    fixture.runOk(new ImportPolicy(link(), new Baseline(policy, 1), MirroredPolicy.INITIAL));
   }
 
   private void copy(SnapshotOriginal original) {

@@ -1,17 +1,16 @@
 package io.skerry.sync.namespace;
 
-import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
-import io.skerry.client.FileAcls;
+import io.skerry.client.EntrySharing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.sync.AccountTranslation;
 import io.skerry.sync.SyncListener.Action;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.namespace.Worklist.Node;
-import io.skerry.transfer.cluster.ClusterStore;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,81 +27,108 @@ record AttributeCopier(RoundContext round) {
         || original.hasXattrs()
         || copy.hasXattrs()
         || original.mode() != copy.mode()
+        || differInSharing(original, copy)
         || !source.owner(original).equals(target.owner(copy))
         || !source.group(original).equals(target.group(copy))
         || !(original.isDirectory()
             || (original.mtime().equals(copy.mtime()) && original.atime().equals(copy.atime())));
   }
 
+  boolean differInSharing(FileStatus original, FileStatus copy) throws SkerryException {
+    return !round
+        .source()
+        .side()
+        .accounts()
+        .sharing(original)
+        .equals(round.target().side().accounts().sharing(copy));
+  }
+
   /// Returns the attributes for the copy of an entry of the source.
   EntryAttributes forCopyOf(FileStatus original) throws IOException {
-    return forTarget(read(round.source(), original));
+    return forTarget(original, read(round.source(), original));
   }
 
-  private EntryAttributes forTarget(EntryAttributes common) {
-    return round.target().side().accounts().fromCommon(common);
+  /// Adds the times of the original, and what a root records about its namespace.
+  private EntryAttributes forTarget(FileStatus original, Attributes common) {
+    PosixMetadata metadata = common.metadata();
+    boolean linksBound = original.sharing().filter(EntrySharing::linksBound).isPresent();
+    return round
+        .target()
+        .side()
+        .accounts()
+        .fromCommon(
+            metadata
+                .toEntryAttributes(common.mode())
+                .withSharing(Optional.of(metadata.sharing().withLinksBound(linksBound)))
+                .withTimes(Optional.of(original.atime()), Optional.of(original.mtime())));
   }
 
-  /// Returns the attributes of an entry with its accounts in their common form.
-  private static EntryAttributes read(InodeTree tree, FileStatus status) throws SkerryException {
-    AccountTranslation accounts = tree.side().accounts();
-    EntryAttributes own = ClusterStore.attributes(tree.files(), tree.path(status.inode()), status);
-    return own.withOwners(Optional.of(accounts.owner(status)), Optional.of(accounts.group(status)))
-        .withAcls(
-            sorted(accounts.toCommonAcl(own.acl())), sorted(accounts.toCommonAcl(own.defaultAcl())))
-        .asMirrored();
+  /// Returns the attributes of an entry without times, and with its accounts in their common form.
+  private static Attributes read(InodeTree tree, FileStatus status) throws SkerryException {
+    PosixMetadata own = PosixMetadata.read(tree.files(), status, tree.path(status.inode()));
+    return new Attributes(status.mode(), 0, own.toCommon(tree.side().accounts(), status).encode());
   }
 
-  /// Each cluster orders the entries by its own IDs.
-  private static List<AclEntry> sorted(List<AclEntry> acl) {
-    return acl.stream()
-        .sorted(Comparator.comparing(AclEntry::tag).thenComparing(AclEntry::name))
-        .toList();
+  /// Takes from each copy the access that its original does not give, and adds none.
+  void restrictAll(List<Node> nodes) throws IOException {
+    updateAll(nodes, /* mayOpen= */ false);
+  }
+
+  /// Makes the attributes of each copy equal to those of its original.
+  void updateAll(List<Node> nodes) throws IOException {
+    updateAll(nodes, /* mayOpen= */ true);
   }
 
   /// Sends concurrent requests, because entries that are addressed by inode cannot share one.
-  void updateAll(List<Node> nodes) throws IOException {
+  private void updateAll(List<Node> nodes, boolean mayOpen) throws IOException {
     round
         .parallel()
         .forEach(
-            nodes, RoundContext.THREADS, node -> round.attempt(node.path(), 0, () -> update(node)));
+            nodes,
+            RoundContext.THREADS,
+            node -> round.attempt(node.path(), 0, () -> update(node, mayOpen)));
   }
 
-  private void update(Node node) throws IOException {
+  private void update(Node node, boolean mayOpen) throws IOException {
     FileStatus original = round.source().stat(node.source());
     FileStatus copy = round.target().stat(node.target());
-    EntryAttributes wanted = read(round.source(), original);
-    if (areEqual(wanted, read(round.target(), copy))) {
+    Attributes wanted = read(round.source(), original);
+    Attributes current = read(round.target(), copy);
+    boolean opens = wanted.differsInAccess(current) && !AttributeMerge.includes(current, wanted);
+    if (opens && !mayOpen) {
+      if (!AttributeMerge.includes(wanted, current)) {
+        write(node, original, copy, AttributeMerge.intersection(current, wanted));
+      }
       return;
     }
-    var change = Map.entry(round.target().path(node.target()), forTarget(wanted));
+    boolean equal =
+        wanted.equals(current)
+            && original.mtime().equals(copy.mtime())
+            && original.atime().equals(copy.atime())
+            && !differInSharing(original, copy);
+    if (!equal && write(node, original, copy, wanted)) {
+      round.tracker().changed(Action.ATTRIBUTES, original.type(), node.path(), "");
+    }
+    if (!mayOpen) {
+      round.work().markCurrent(node);
+    }
+  }
+
+  /// Hides new content in a directory whose permissions cannot be set, and returns false then.
+  private boolean write(Node node, FileStatus original, FileStatus copy, Attributes wanted)
+      throws IOException {
+    String path = round.target().path(node.target());
+    var change = Map.entry(path, forTarget(original, wanted));
     Optional<SkerryException> failure =
         round.target().files().attributes().setAll(List.of(change)).get(0);
     if (failure.isEmpty()) {
-      round.tracker().changed(Action.ATTRIBUTES, original.type(), node.path(), "");
-      return;
+      return true;
     }
     round.fail(node.path(), 0, failure.get());
     if (copy.isDirectory()) {
-      restrict(copy, wanted);
+      int everyone = differInSharing(original, copy) ? 0 : AttributeMerge.everyone(wanted);
+      round.target().files().setMode(path, copy.mode() & (07700 | everyone << 3 | everyone));
     }
-  }
-
-  /// Hides new content in a directory whose permissions could not be copied.
-  private void restrict(FileStatus copy, EntryAttributes wanted) throws SkerryException {
-    int allowed = FileAcls.modeWithoutAcl(wanted.mode(), wanted.acl());
-    int everyone = allowed & (allowed >> 3) & 7;
-    round
-        .target()
-        .files()
-        .setMode(
-            round.target().path(copy.inode()), copy.mode() & (07700 | everyone << 3 | everyone));
-  }
-
-  private static boolean areEqual(EntryAttributes first, EntryAttributes second) {
-    return first.withXattrs(Map.of()).equals(second.withXattrs(Map.of()))
-        && first.xattrs().size() == second.xattrs().size()
-        && first.xattrs().entrySet().stream()
-            .allMatch(it -> Arrays.equals(it.getValue(), second.xattrs().get(it.getKey())));
+    return false;
   }
 }

@@ -74,7 +74,11 @@ record DifferenceScan(RoundContext round) {
       return;
     }
     FileStatus original = entries.source().orElseThrow();
-    round.copies().put(original, entries.live().orElseThrow(), Layout.EMPTY);
+    FileStatus copy = entries.live().orElseThrow();
+    round.copies().put(original, copy, Layout.EMPTY);
+    if (new AttributeCopier(round).differInSharing(original, copy)) {
+      InodeMap.markDivergent(round.work().database(), "");
+    }
     if (original.isDirectory()) {
       addDirectory(InodeTree.number(original), path);
     }

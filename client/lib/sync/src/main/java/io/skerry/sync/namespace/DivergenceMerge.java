@@ -278,7 +278,11 @@ final class DivergenceMerge {
     } catch (StaleEntryException e) {
       // A user has just changed it.
     }
-    rescue.saveCopy(path, file);
+    boolean restricted =
+        file.isRegular()
+            && found.filter(it -> it.isRegular() && it.isPrivate()).isPresent()
+            && ancestor(path).isPresent();
+    rescue.saveCopy(path, file, restricted);
   }
 
   /// Equal data is no conflict. If both sides have set attributes, the narrower ones prevail.

@@ -16,6 +16,7 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.PermissionChange;
+import io.skerry.sync.internal.plan.SharingMerge;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
@@ -234,7 +235,7 @@ public final class DivergenceRescue {
               notApplied(SnapshotDiff.Kind.MODIFIED, path, file);
             }
           } else if (hasData(file.type())) {
-            saveCopy(path, file);
+            saveCopy(path, file, /* restricted= */ false);
           } else {
             notApplied(SnapshotDiff.Kind.CREATED, path, file);
           }
@@ -242,13 +243,16 @@ public final class DivergenceRescue {
   }
 
   /// Stores a conflict copy, unless an earlier attempt has. Anybody may have taken its name.
-  void saveCopy(String path, FileStatus file) throws IOException {
+  ///
+  /// @param restricted whether the new primary has made the contested file private
+  void saveCopy(String path, FileStatus file, boolean restricted) throws IOException {
     String beside = place(path);
     for (int attempt = 0; !copies.containsKey(path); attempt++) {
       String copy = conflictName(beside, path + file.versionId(), attempt);
       Optional<FileStatus> found = primary.find(copy);
       if (found.isEmpty()) {
-        writer.write(copy, Entry.ABSENT, file, attributes(path, file));
+        Attributes own = SharingMerge.forCopy(attributes(path, file));
+        writer.write(copy, Entry.ABSENT, file, restricted ? SharingMerge.madePrivate(own) : own);
       }
       if (found.isEmpty() || isCopy(found.get(), file)) {
         copies.put(path, copy);
@@ -289,7 +293,7 @@ public final class DivergenceRescue {
   Attributes attributes(String path, FileStatus status) throws IOException {
     Attributes attributes = old.attributes(status);
     if (widerRoot && status.isRegular()) {
-      return attributes.withMode(attributes.mode() & OWNER);
+      return SharingMerge.madePrivate(attributes.withMode(attributes.mode() & OWNER));
     }
     for (String at = path; !at.isEmpty() && !status.isSymbolicLink(); ) {
       at = TreePath.parent(at);
@@ -380,6 +384,7 @@ public final class DivergenceRescue {
     String candidate = original;
     for (int attempt = 0; !provide(candidate, wanted); attempt++) {
       candidate = conflictName(original, path, attempt);
+      wanted = SharingMerge.forCopy(wanted);
       copies.put(path, candidate);
     }
     return candidate;
@@ -400,6 +405,6 @@ public final class DivergenceRescue {
   private static boolean admitsMore(Attributes now, Attributes then) {
     int readAndSearch = 5;
     return (AttributeMerge.everyone(then) & readAndSearch) != readAndSearch
-        && !AttributeMerge.includes(then, now);
+        && !AttributeMerge.includes(then, SharingMerge.effective(now));
   }
 }

@@ -43,12 +43,17 @@ final class InodeMap {
   }
 
   /// Discards rows that describe other roots, such as those from before a restore from a backup.
-  InodeMap(Database database, String sourceRoot, String targetRoot) throws IOException {
+  ///
+  /// @param withSharing whether copies include the sharing; a change discards the rows too
+  InodeMap(Database database, String sourceRoot, String targetRoot, boolean withSharing)
+      throws IOException {
     this.database = database;
     boolean ordered = sourceRoot.compareTo(targetRoot) < 0;
     source = ordered ? "a" : "b";
     target = ordered ? "b" : "a";
-    String roots = ordered ? sourceRoot + targetRoot : targetRoot + sourceRoot;
+    String roots =
+        (ordered ? sourceRoot + targetRoot : targetRoot + sourceRoot)
+            + (withSharing ? "sharing" : "");
     if (!has(ROOTS, roots)) {
       clear();
       set(ROOTS, roots);

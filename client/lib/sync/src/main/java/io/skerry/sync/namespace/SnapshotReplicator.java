@@ -39,6 +39,9 @@ public final class SnapshotReplicator implements Closeable {
   private final CancellableParallel parallel = new CancellableParallel(true);
   private Database cache;
 
+  /// Whether the target stored the sharing of entries when the round started.
+  private volatile boolean carriesSharing;
+
   private SnapshotReplicator(
       MirrorSide source,
       MirrorSide target,
@@ -46,8 +49,8 @@ public final class SnapshotReplicator implements Closeable {
       long bytesPerSecond,
       SyncListener listener)
       throws IOException {
-    this.source = source;
-    this.target = target;
+    this.source = SharingFilter.of(source, () -> carriesSharing);
+    this.target = SharingFilter.of(target, () -> carriesSharing);
     this.cacheFile = cacheFile;
     this.bytesPerSecond = bytesPerSecond;
     this.listener = listener;
@@ -138,13 +141,15 @@ public final class SnapshotReplicator implements Closeable {
     List<Database.Work> requests = new ArrayList<>(from.requests(commonName));
     requests.addAll(to.requests(commonName));
     requests.add(() -> from.locate(snapshot));
+    requests.add(() -> carriesSharing = target.rootSharing().isPresent());
     parallel.forEach(requests, requests.size(), Database.Work::run);
 
     InodeTree wanted =
         from.tree(snapshot)
             .orElseThrow(() -> new IOException("the source has no snapshot " + snapshot));
     Optional<CommonSnapshot> common = commonName.flatMap(name -> from.commonWith(to, name));
-    var copies = new InodeMap(cache, from.identity, to.identity);
+    // A common snapshot lacks the sharing if the target or the service could not carry it then.
+    var copies = new InodeMap(cache, from.identity, to.identity, carriesSharing);
     var work = new Worklist(cache);
     var tracker = new RoundTracker(listener);
     if (common.isPresent() && !copies.covers(common.get().name())) {

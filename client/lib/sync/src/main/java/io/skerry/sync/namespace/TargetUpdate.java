@@ -10,10 +10,12 @@ import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.namespace.Worklist.Missing;
 import io.skerry.sync.namespace.Worklist.Stray;
 import java.io.IOException;
+import java.util.List;
 import java.util.UUID;
 
-/// Applies the worklist to the target: deletions first, because they free space, then directories
-/// and renames, then content. Runs once.
+/// Applies the worklist to the target. Deletions come first, because they free space. No user gains
+/// access before all restrictions are in place and all outdated content is gone, so that nobody can
+/// read at the target what was never readable at the source. Runs once.
 ///
 /// Renamed entries pass through a private holding directory. Once all of them are there, they can
 /// take their new names in any order without a collision or a cycle. To a later round, a holding
@@ -44,21 +46,27 @@ final class TargetUpdate {
       return;
     }
     forStrays(Worklist.Fate.DELETED, this::deleteTree);
+    work.forOutdated(attributes::restrictAll);
     for (long before = -1; before != work.backlog().files(); ) {
       before = work.backlog().files();
       work.forMissing(Worklist.Stage.NEW_DIRECTORIES, entries::create);
     }
-    // What became private is protected before it gets new names or content.
-    work.forOutdated(attributes::updateAll);
+    work.forMissing(Worklist.Stage.FILE_MOVES, this::moveAll);
+    work.forMissing(Worklist.Stage.REPLACEMENTS, entries::create);
+    work.forMissing(Worklist.Stage.LINKS, entries::create);
+    boolean safe = !round.tracker().hasProblems();
+    if (safe) {
+      work.forOutdated(attributes::updateAll);
+      work.forMissing(Worklist.Stage.DIRECTORY_MOVES, this::moveAll);
+    }
     if (moves) {
-      work.forMissing(
-          Worklist.Stage.MOVES,
-          page -> round.parallel().forEach(page, RoundContext.THREADS, this::move));
       round.attempt(holding, 0, this::removeHolding);
     }
     work.forMissing(Worklist.Stage.NEW_FILES, entries::create);
     work.forMissing(Worklist.Stage.LINKS, entries::create);
-    work.forDirectories(attributes::updateAll);
+    if (safe) {
+      work.forDirectories(attributes::updateAll);
+    }
     if (!round.tracker().hasProblems() && work.backlog().files() > 0) {
       InodeMap.markDivergent(work.database(), "");
       round.tracker().problem("", "the cache is outdated; the next round compares everything", 0);
@@ -83,6 +91,10 @@ final class TargetUpdate {
         Worklist.Fate.MOVED,
         it -> target.files().rename(path(it), held("/" + it.inode()), /* replace= */ false));
     return !round.tracker().hasProblems();
+  }
+
+  private void moveAll(List<Missing> names) throws IOException {
+    round.parallel().forEach(names, RoundContext.THREADS, this::move);
   }
 
   private void move(Missing name) throws IOException {

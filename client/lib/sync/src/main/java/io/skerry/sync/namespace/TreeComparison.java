@@ -40,6 +40,7 @@ public final class TreeComparison {
   private final BandwidthLimiter limiter;
   private final SyncListener listener;
   private final ForkGroup tasks = TreeWalks.newGroup();
+  private volatile boolean comparesSharing;
 
   // Guarded by this while tasks run.
   private final NavigableMap<String, Problem> differences = new TreeMap<>();
@@ -65,8 +66,8 @@ public final class TreeComparison {
     this.listener = listener;
   }
 
-  /// Compares names, types, content, owners, modes, ACLs, extended attributes and the modification
-  /// times of files. Changes nothing. Thread-safe.
+  /// Compares names, types, content, owners, modes, ACLs, sharing, extended attributes and the
+  /// modification times of files. Changes nothing. Thread-safe.
   ///
   /// @param a called the source in messages; `b` is the target
   /// @param snapshot a snapshot of both sides, in which all times, holes, hard links and special
@@ -88,10 +89,12 @@ public final class TreeComparison {
   /// @param catchUp runs if live trees differ; the paths that it changes are not reported
   Verification run(ForkGroup.Task catchUp) throws IOException {
     ForkGroup.Task walk =
-        () ->
-            visit(
-                "",
-                new ListingMerge.Pair(Optional.of(first.stat("")), Optional.of(second.stat(""))));
+        () -> {
+          FileStatus one = first.stat("");
+          FileStatus two = second.stat("");
+          comparesSharing = one.sharing().isPresent() && two.sharing().isPresent();
+          visit("", new ListingMerge.Pair(Optional.of(one), Optional.of(two)));
+        };
     if (exact) {
       TreeWalks.run(tasks, walk);
     } else {
@@ -202,6 +205,7 @@ public final class TreeComparison {
     same.put("group", one.group().equals(two.group()));
     same.put("mode", a.mode() == b.mode());
     same.put("ACL", one.acl().equals(two.acl()) && one.defaultAcl().equals(two.defaultAcl()));
+    same.put("sharing", !comparesSharing || one.sharing().equals(two.sharing()));
     same.put("extended attributes", one.xattrs().equals(two.xattrs()));
     same.put("modification time", !(exact || a.isRegular()) || a.mtime().equals(b.mtime()));
     same.put("access time", !exact || a.atime().equals(b.atime()));

@@ -1,5 +1,6 @@
 package io.skerry.sync.namespace;
 
+import io.skerry.client.error.SkerryException;
 import io.skerry.sync.Backlog;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.ConflictPolicy;
@@ -11,8 +12,10 @@ import io.skerry.sync.SyncLoop;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.Verification;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.cluster.ClusterErrors;
 import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
+import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.RecordCipher;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
@@ -22,13 +25,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Synchronizes two writable namespaces, with owners, ACLs and extended attributes. Hard links
-/// become separate files, and special files are skipped. Thread-safe.
+/// Synchronizes two writable namespaces, with owners, ACLs, shares and extended attributes. Hard
+/// links become separate files, and special files are skipped. Thread-safe.
 ///
 /// In options, reports and conflicts, the first namespace is REMOTE and the second is LOCAL. Calls
 /// throw `OfflineException` while a cluster is unreachable, and `CancellationException` after
 /// [#cancel].
 public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
+  private static final String SHARING = "sharing";
+
   private final MirrorSide first;
   private final MirrorSide second;
   private final SyncState state;
@@ -37,6 +42,9 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
   private final ClusterEndpoint local;
   private final ClusterEndpoint remote;
   private final SyncPair pair;
+
+  /// Whether both sides stored the sharing of entries when the last pass started.
+  private volatile boolean carriesSharing;
 
   /// The settings of a pair of namespaces. They may differ each time it is opened.
   ///
@@ -55,10 +63,10 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
   }
 
   private TwoWayReplicator(
-      MirrorSide first, MirrorSide second, Path stateFile, Options options, SyncListener listener)
+      MirrorSide one, MirrorSide two, Path stateFile, Options options, SyncListener listener)
       throws IOException {
-    this.first = first;
-    this.second = second;
+    first = SharingFilter.of(one, () -> carriesSharing);
+    second = SharingFilter.of(two, () -> carriesSharing);
     state = SyncState.open(stateFile, RecordCipher.NONE);
     roots = new RootAttributes(first, second, state, listener);
     merges = new MergeArchive(stateFile.resolveSibling("merged"), listener);
@@ -93,6 +101,11 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
 
   private synchronized SyncReport run(PassCall pass) throws IOException {
     merges.expire();
+    try {
+      carriesSharing = first.rootSharing().isPresent() && second.rootSharing().isPresent();
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
     roots.reconcile();
     SyncReport report = pass.run();
     roots.store();
@@ -101,7 +114,26 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
 
   @Override
   public SyncReport sync(Scan scan) throws IOException {
-    return run(() -> pair.sync(scan));
+    return run(() -> syncPair(scan));
+  }
+
+  /// No change feed reports the sharing that earlier passes had to leave out.
+  private SyncReport syncPair(Scan scan) throws IOException {
+    String carried = String.valueOf(carriesSharing);
+    boolean known = carried.equals(storedSharing());
+    SyncReport report = pair.sync(known ? scan : Scan.FULL);
+    if (!carried.equals(storedSharing())) {
+      state.update(() -> state.setProperty(SHARING, SHARING, carried));
+    }
+    return report;
+  }
+
+  private String storedSharing() throws IOException {
+    try {
+      return state.properties(SHARING).getOrDefault(SHARING, "false");
+    } catch (Database.CorruptException e) {
+      return ""; // The pass replaces the state.
+    }
   }
 
   /// Runs a pass that carries out the deletions that the last pass reported.

@@ -80,14 +80,22 @@ record Worklist(Database database) {
   /// Selects missing names whose directory exists.
   enum Stage {
     NEW_DIRECTORIES("n.directory AND n.target IS NULL"),
-    /// One name for each inode that is being moved.
-    MOVES(Stage.FIRST + "EXISTS (SELECT 1 FROM stray WHERE inode = n.target AND fate = 'MOVED')"),
+    /// One name for each file that is being moved.
+    FILE_MOVES(Stage.MOVED + " AND NOT n.directory"),
+    DIRECTORY_MOVES(Stage.MOVED + " AND n.directory"),
+    /// The [#NEW_FILES] of which some name is still in use.
+    REPLACEMENTS(
+        Stage.UNCOPIED
+            + " AND EXISTS (SELECT 1 FROM missing WHERE source = m.source AND replacing)"),
     /// One name for each file that has no copy.
-    NEW_FILES(Stage.FIRST + "n.target IS NULL AND m.type <> 'DIRECTORY'"),
+    NEW_FILES(Stage.UNCOPIED),
     LINKS("n.target > 0 AND NOT n.directory");
 
     private static final String FIRST =
         "m.rowid = (SELECT min(rowid) FROM missing WHERE source = m.source) AND ";
+    private static final String MOVED =
+        FIRST + "EXISTS (SELECT 1 FROM stray WHERE inode = n.target AND fate = 'MOVED')";
+    private static final String UNCOPIED = FIRST + "n.target IS NULL AND m.type <> 'DIRECTORY'";
 
     private final String condition;
 
@@ -217,6 +225,11 @@ record Worklist(Database database) {
 
   void forOutdated(Parallel.Action<List<Node>> action) throws IOException {
     forNodes("outdated AND target > 0", action);
+  }
+
+  /// Records that the attributes of a node's copy are final.
+  void markCurrent(Node node) throws IOException {
+    database.execute("UPDATE node SET outdated = 0 WHERE source = ?", node.source());
   }
 
   void forDirectories(Parallel.Action<List<Node>> action) throws IOException {

@@ -27,7 +27,7 @@ final class InodeMapTest {
             Optional.empty(),
             1,
             Stream.concat(InodeMap.SCHEMA.stream(), Worklist.SCHEMA.stream()).toList());
-    map = new InodeMap(database, "a;", "b;");
+    map = new InodeMap(database, "a;", "b;", true);
     map.put(file(10, 1), file(20, 7), Layout.EMPTY);
   }
 
@@ -83,14 +83,14 @@ final class InodeMapTest {
   void copiesRemainValidAfterASwitchover() throws IOException {
     assertEquals(
         Optional.of(new InodeMap.Copy(20, 7, 10, 1)),
-        new InodeMap(database, "b;", "a;").bySource(20));
+        new InodeMap(database, "b;", "a;", true).bySource(20));
   }
 
   @Test
   void aRestoreFromBackupDiscardsEverything() throws IOException {
     map.completeRound("first");
 
-    InodeMap restored = new InodeMap(database, "a;", "b2;");
+    InodeMap restored = new InodeMap(database, "a;", "b2;", true);
 
     assertEquals(Optional.empty(), restored.bySource(10));
     assertFalse(restored.covers("first"));

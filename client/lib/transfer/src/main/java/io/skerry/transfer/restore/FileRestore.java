@@ -10,7 +10,6 @@ import io.skerry.client.spi.InodePath;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.HardLinkTable;
-import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.restore.RestoreListener.Action;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.FileId;
@@ -107,7 +106,7 @@ final class FileRestore {
           && now.mtime().equals(source.mtime())
           && now.atime().equals(source.atime())
           && RestoreContext.equalExceptTimes(
-              ClusterStore.attributes(files, byInode, now), context.attributes(source));
+              context.attributes(byInode, now), context.attributes(source));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.PERMISSION_DENIED) {
         return false;

@@ -2,6 +2,7 @@ package io.skerry.transfer.restore;
 
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.EntrySharing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
@@ -22,11 +23,13 @@ import java.util.Optional;
 /// The checks and attribute changes that files and directories share. Thread-safe.
 ///
 /// @param safety empty in a dry run
+/// @param restoresSharing see [SnapshotRestore#withSharing]
 record RestoreContext(
     FileSystem files,
     UserAccount caller,
     SnapshotStatus snapshot,
-    Optional<SnapshotStatus> safety) {
+    Optional<SnapshotStatus> safety,
+    boolean restoresSharing) {
   boolean isDryRun() {
     return safety.isEmpty();
   }
@@ -133,6 +136,7 @@ record RestoreContext(
 
   boolean hasAttributesExceptTimes(FileStatus live, FileStatus source) throws SkerryException {
     if (!hasOwnership(live, source)
+        || (restoresSharing && !live.sharing().equals(source.sharing()))
         || live.hasAcl() != source.hasAcl()
         || live.hasXattrs() != source.hasXattrs()) {
       return false;
@@ -149,7 +153,14 @@ record RestoreContext(
   }
 
   EntryAttributes attributes(FileStatus entry) throws SkerryException {
-    return ClusterStore.attributes(files, PinnedPath.of(entry), entry);
+    return attributes(PinnedPath.of(entry), entry);
+  }
+
+  EntryAttributes attributes(String path, FileStatus entry) throws SkerryException {
+    EntryAttributes attributes = ClusterStore.attributes(files, path, entry);
+    return restoresSharing
+        ? attributes.withSharing(entry.sharing().or(() -> Optional.of(EntrySharing.NONE)))
+        : attributes;
   }
 
   /// Adds the permissions that the owner needs to read an entry's history and to change it.

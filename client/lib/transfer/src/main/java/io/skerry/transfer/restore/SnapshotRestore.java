@@ -33,7 +33,11 @@ public final class SnapshotRestore {
   /// The entries in the snapshot from its root down to the one to restore.
   private final List<FileStatus> sources;
 
-  private SnapshotRestore(Skerry client, SnapshotStatus snapshot, List<FileStatus> sources) {
+  private final boolean restoresSharing;
+
+  private SnapshotRestore(
+      Skerry client, SnapshotStatus snapshot, List<FileStatus> sources, boolean restoresSharing) {
+    this.restoresSharing = restoresSharing;
     this.client = client;
     this.snapshot = snapshot;
     this.sources = List.copyOf(sources);
@@ -68,7 +72,13 @@ public final class SnapshotRestore {
       entry = files.stat(PinnedPath.inDirectory(child, entry.inode()));
       sources.add(entry);
     }
-    return new SnapshotRestore(client, snapshot, sources);
+    return new SnapshotRestore(client, snapshot, sources, /* restoresSharing= */ false);
+  }
+
+  /// Returns a restore that also brings back shares and share links, for the administrator who runs
+  /// a failover. Those that have been withdrawn stay without effect.
+  public SnapshotRestore withSharing() {
+    return new SnapshotRestore(client, snapshot, sources, /* restoresSharing= */ true);
   }
 
   /// Takes a safety snapshot, then restores. Missing ancestors of the path are created. Everything
@@ -90,7 +100,9 @@ public final class SnapshotRestore {
 
   private void restore(Optional<SnapshotStatus> safety, RestoreListener listener)
       throws IOException {
-    var context = new RestoreContext(client.files(), client.cluster().whoAmI(), snapshot, safety);
+    var context =
+        new RestoreContext(
+            client.files(), client.cluster().whoAmI(), snapshot, safety, restoresSharing);
     try (HardLinkTable links = new HardLinkTable()) {
       new TreeRestore(context, new FileRestore(context, links), listener).run(sources);
     }

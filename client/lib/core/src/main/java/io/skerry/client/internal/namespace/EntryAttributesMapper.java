@@ -33,6 +33,7 @@ public final class EntryAttributesMapper {
     if (attributes.mtime().isPresent()) {
       message.setMtimeNanos(nanos(path, attributes.mtime().get()));
     }
+    attributes.sharing().map(EntrySharingMapper::message).ifPresent(message::setSharing);
     attributes.owner().ifPresent(message::setOwner);
     attributes.group().ifPresent(message::setGroup);
     attributes

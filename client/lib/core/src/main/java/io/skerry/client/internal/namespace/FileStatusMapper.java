@@ -42,7 +42,10 @@ public final class FileStatusMapper {
         attributes.getAclId(),
         attributes.getPrivateWithAcl()
             || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()),
-        attributes.getHasShares());
+        attributes.getHasShares(),
+        attributes.hasSharing()
+            ? Optional.of(EntrySharingMapper.sharing(attributes.getSharing()))
+            : Optional.empty());
   }
 
   /// Returns a status with the version that the caller wrote. A response may already include

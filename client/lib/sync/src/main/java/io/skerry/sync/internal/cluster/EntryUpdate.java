@@ -10,6 +10,7 @@ import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.plan.SharingMerge;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +148,7 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
   }
 
   private void duplicate(FileStatus status, String to) throws IOException {
-    Attributes same = expected.attributes();
+    Attributes same = SharingMerge.forCopy(expected.attributes());
     if (!tree.isExact()) {
       Attributes all = tree.permissions(path);
       same = all.withMode(all.mode() & ClusterTree.PERMISSIONS).withMtime(same.mtime());

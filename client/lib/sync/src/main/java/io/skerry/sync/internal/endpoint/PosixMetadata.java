@@ -2,6 +2,7 @@ package io.skerry.sync.internal.endpoint;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.EntrySharing;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -25,14 +26,20 @@ import java.util.stream.Collectors;
 /// @param acl the entries of the access ACL that the mode does not determine; empty without an ACL
 /// @param defaultAcl the complete default ACL; empty for none
 /// @param xattrs extended attributes, with their values in Base64
+/// @param sharing without what concerns the whole namespace
 public record PosixMetadata(
     String owner,
     String group,
     List<AclEntry> acl,
     List<AclEntry> defaultAcl,
-    Map<String, String> xattrs) {
+    Map<String, String> xattrs,
+    EntrySharing sharing) {
   private static final String SEPARATOR = "\0";
   private static final int FIXED_FIELDS = 4;
+
+  /// The sharing is encoded like an extended attribute of this name, which none can have.
+  private static final String SHARING = "";
+
   private static final Comparator<AclEntry> ORDER =
       Comparator.comparing(AclEntry::tag).thenComparing(AclEntry::name);
 
@@ -40,6 +47,17 @@ public record PosixMetadata(
     acl = acl.stream().sorted(ORDER).toList();
     defaultAcl = defaultAcl.stream().sorted(ORDER).toList();
     xattrs = Collections.unmodifiableMap(new TreeMap<>(xattrs));
+    sharing = sharing.withLinksBound(false);
+  }
+
+  /// Creates the metadata of an entry that takes no part in sharing.
+  public PosixMetadata(
+      String owner,
+      String group,
+      List<AclEntry> acl,
+      List<AclEntry> defaultAcl,
+      Map<String, String> xattrs) {
+    this(owner, group, acl, defaultAcl, xattrs, EntrySharing.NONE);
   }
 
   /// Returns the metadata of an entry. Sends requests only if it has ACLs or extended attributes.
@@ -66,7 +84,8 @@ public record PosixMetadata(
         status.owner(), status.group(), beyondMode(acls.access()), acls.defaults(), xattrs);
   }
 
-  /// Returns this metadata of the entry `status` with its users and groups in their common form.
+  /// Returns this metadata of the entry `status` with its users and groups in their common form,
+  /// and with its sharing.
   public PosixMetadata toCommon(AccountTranslation accounts, FileStatus status)
       throws SkerryException {
     return new PosixMetadata(
@@ -74,7 +93,8 @@ public record PosixMetadata(
         accounts.group(status),
         accounts.toCommonAcl(acl),
         accounts.toCommonAcl(defaultAcl),
-        xattrs);
+        xattrs,
+        accounts.sharing(status));
   }
 
   /// Returns the entries of a complete access ACL that the mode does not determine.
@@ -92,8 +112,12 @@ public record PosixMetadata(
     for (int i = FIXED_FIELDS; i < fields.length; i += 2) {
       xattrs.put(fields[i], fields[i + 1]);
     }
+    EntrySharing sharing =
+        Optional.ofNullable(xattrs.remove(SHARING))
+            .map(SharingText::parse)
+            .orElse(EntrySharing.NONE);
     return new PosixMetadata(
-        fields[0], fields[1], parseAcl(fields[2]), parseAcl(fields[3]), xattrs);
+        fields[0], fields[1], parseAcl(fields[2]), parseAcl(fields[3]), xattrs, sharing);
   }
 
   private static List<AclEntry> parseAcl(String text) {
@@ -108,6 +132,9 @@ public record PosixMetadata(
     List<String> fields =
         new ArrayList<>(List.of(owner, group, encodeAcl(acl), encodeAcl(defaultAcl)));
     xattrs.forEach((name, value) -> fields.addAll(List.of(name, value)));
+    if (!sharing.equals(EntrySharing.NONE)) {
+      fields.addAll(List.of(SHARING, SharingText.encode(sharing)));
+    }
     return String.join(SEPARATOR, fields).intern(); // Most entries of a tree share a few values.
   }
 
@@ -119,7 +146,12 @@ public record PosixMetadata(
 
   /// Returns a copy with other extended attributes.
   public PosixMetadata withXattrs(Map<String, String> newXattrs) {
-    return new PosixMetadata(owner, group, acl, defaultAcl, newXattrs);
+    return new PosixMetadata(owner, group, acl, defaultAcl, newXattrs, sharing);
+  }
+
+  /// Returns a copy with other sharing.
+  public PosixMetadata withSharing(EntrySharing newSharing) {
+    return new PosixMetadata(owner, group, acl, defaultAcl, xattrs, newSharing);
   }
 
   /// Returns the complete access ACL for a mode; empty without an ACL.
@@ -141,6 +173,7 @@ public record PosixMetadata(
         .withOwners(Optional.of(owner), Optional.of(group))
         .withAcls(completeAcl(mode), defaultAcl)
         .withXattrs(values)
+        .withSharing(Optional.of(sharing))
         .asMirrored();
   }
 }

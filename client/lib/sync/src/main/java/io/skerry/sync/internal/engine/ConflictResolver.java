@@ -15,6 +15,7 @@ import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Entries;
 import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.SharingMerge;
 import io.skerry.sync.internal.plan.Step;
 import io.skerry.sync.internal.plan.TextMerge;
 import io.skerry.sync.internal.state.AgreedContent;
@@ -121,6 +122,12 @@ final class ConflictResolver {
   private Optional<Step> keepLoser(Step step) throws IOException {
     Side side = step.target();
     Entry loser = step.expected();
+    if (mustBecomePrivate(step)) {
+      var restriction = new Operation.SetAttributes(SharingMerge.madePrivate(loser.attributes()));
+      pair.apply(side, step.path(), loser, restriction);
+      tracker.revisit(step.path());
+      return Optional.empty();
+    }
     // A file stays in place, so that the winner takes over its owner, ACL and history.
     boolean inPlace = loser.isFile() && !step.source().isDirectory();
     String copy;
@@ -176,11 +183,22 @@ final class ConflictResolver {
     }
   }
 
+  /// Returns whether a mirror's other side has made the file private, which includes its copy.
+  private static boolean mustBecomePrivate(Step step) {
+    Attributes winner = step.source().attributes();
+    return winner.hasOwner()
+        && step.item().base().local().isFile()
+        && step.source().isFile()
+        && step.expected().isFile()
+        && SharingMerge.isPrivate(winner)
+        && !SharingMerge.isPrivate(step.expected().attributes());
+  }
+
   /// Recognizes the copy that an interrupted attempt has made.
   private boolean isCopyOfLoser(Step step, String copy, Entry entry) throws IOException {
     return entry.isFile()
         && entry.size() == step.expected().size()
-        && !entry.attributes().differsInAccess(step.expected().attributes())
+        && !entry.attributes().differsInAccess(SharingMerge.forCopy(step.expected().attributes()))
         && reader
             .hash(step.target(), copy, entry)
             .digest()

@@ -1,5 +1,6 @@
 package io.skerry.sync.internal.plan;
 
+import io.skerry.client.EntrySharing;
 import io.skerry.client.FileAcls;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
@@ -7,7 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// Combines concurrent changes to attributes that have an owner. The owner, group, mode and ACLs
-/// are one value, because a mixture of two values could grant what neither does.
+/// are one value, because a mixture of two values could grant what neither does. Shares and links
+/// merge one by one, in [SharingMerge].
 public final class AttributeMerge {
   private static final int SET_ID = 06000;
   private static final int STICKY = 01000;
@@ -21,10 +23,15 @@ public final class AttributeMerge {
     if (own.equals(before)) {
       return after;
     }
-    Attributes access = own.differsInAccess(before) ? own : after;
-    if (own.differsInAccess(before) && after.differsInAccess(before)) {
+    Attributes agreed = SharingMerge.permissions(before);
+    boolean changedHere = SharingMerge.permissions(own).differsInAccess(agreed);
+    Attributes access = changedHere ? own : after;
+    if (changedHere && SharingMerge.permissions(after).differsInAccess(agreed)) {
       access = after.differsInOwner(before) ? intersection(own, after) : intersection(after, own);
     }
+    EntrySharing sharing =
+        SharingMerge.merge(SharingMerge.of(before), SharingMerge.of(own), SharingMerge.of(after))
+            .withOrigin(SharingMerge.of(access).origin());
     Map<String, String> old = before.metadata().xattrs();
     Map<String, String> changed = after.metadata().xattrs();
     Map<String, String> xattrs = new HashMap<>(own.metadata().xattrs());
@@ -41,7 +48,7 @@ public final class AttributeMerge {
     return new Attributes(
         access.mode(),
         own.withChanges(before, after).mtime(),
-        access.metadata().withXattrs(xattrs).encode());
+        access.metadata().withXattrs(xattrs).withSharing(sharing).encode());
   }
 
   /// Returns `preferred` without the permissions that `other` may deny, and with the extended
@@ -56,10 +63,13 @@ public final class AttributeMerge {
     }
     Map<String, String> xattrs = new HashMap<>(dropped.xattrs());
     xattrs.putAll(kept.xattrs());
+    EntrySharing sharing =
+        SharingMerge.intersection(kept.sharing(), dropped.sharing())
+            .withOrigin(SharingMerge.commonOrigin(other, preferred));
     return new Attributes(
         mode | ((other.mode() | preferred.mode()) & STICKY),
         preferred.mtime(),
-        kept.withXattrs(xattrs).encode());
+        kept.withXattrs(xattrs).withSharing(sharing).encode());
   }
 
   /// Returns the permissions, from 0 to 7, that all users other than the owner have.
@@ -70,13 +80,18 @@ public final class AttributeMerge {
 
   /// Returns whether `after` is known to permit everything that `before` does.
   public static boolean includes(Attributes after, Attributes before) {
-    boolean samePrincipals = !after.withMode(0).differsInAccess(before.withMode(0));
+    boolean samePrincipals = !principals(after).differsInAccess(principals(before));
     int granted = (before.mode() | before.mode() >> 3) & 7;
     return !after.differsInOwner(before)
+        && SharingMerge.includes(after, before)
         && (after.mode() & ~before.mode() & STICKY) == 0
         && (samePrincipals
             ? (before.mode() & ~after.mode() & 077) == 0
             : (granted & ~everyone(after)) == 0);
+  }
+
+  private static Attributes principals(Attributes attributes) {
+    return SharingMerge.with(attributes, EntrySharing.NONE).withMode(0);
   }
 
   /// Returns whether a change may take a permission away from a user other than the owner.

@@ -2,6 +2,7 @@ package io.skerry.sync.internal.plan;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.EntrySharing;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import java.util.ArrayList;
@@ -18,6 +19,16 @@ public record PermissionChange(Attributes before, Attributes after) {
   /// that the change granted. Unrelated ACL entries, such as those of another share, keep their
   /// effect.
   public Attributes restrict(Attributes own) {
+    EntrySharing kept = SharingMerge.of(own);
+    EntrySharing merged = SharingMerge.merge(SharingMerge.of(before), kept, SharingMerge.of(after));
+    Attributes restricted =
+        SharingMerge.with(restrictPermissions(own), SharingMerge.intersection(kept, merged));
+    return SharingMerge.isPrivate(after) && !SharingMerge.isPrivate(before)
+        ? SharingMerge.madePrivate(restricted)
+        : restricted;
+  }
+
+  private Attributes restrictPermissions(Attributes own) {
     PosixMetadata was = before.metadata();
     PosixMetadata now = after.metadata();
     if (after.differsInOwner(before) || !now.group().equals(was.group()) || addsDenial()) {
@@ -67,7 +78,8 @@ public record PermissionChange(Attributes before, Attributes after) {
         }
       }
     }
-    var result = new PosixMetadata(own.owner(), own.group(), acl, defaults, own.xattrs());
+    var result =
+        new PosixMetadata(own.owner(), own.group(), acl, defaults, own.xattrs(), own.sharing());
     return new Attributes(mode, child.mtime(), result.encode());
   }
 
@@ -98,6 +110,7 @@ public record PermissionChange(Attributes before, Attributes after) {
     PosixMetadata was = before.metadata();
     PosixMetadata now = after.metadata();
     return !after.differsInOwner(before)
+        && SharingMerge.includes(before, after)
         && now.group().equals(was.group())
         && (after.mode() & ~before.mode() & 06007) == 0
         && (before.mode() & ~after.mode() & STICKY) == 0
