@@ -29,6 +29,7 @@ import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.proto.types.SiteReplicas;
@@ -315,6 +316,15 @@ public final class HealthCheck {
     warnings.addAll(mirrors.importWarnings(snapshot));
     external.providerWarning().get().ifPresent(warnings::add);
     ImportedProviderReport.warning(snapshot, groups).ifPresent(warnings::add);
+    if (snapshot.cluster().isPresent() && snapshot.formatLevel() < FormatLevel.NEWEST) {
+      warnings.add(
+          new HealthNotice(
+              NoticeCode.UPGRADE_NOT_FINALIZED,
+              Subject.CLUSTER,
+              "the upgrade is not finalized, so shares cannot be changed and the new protections"
+                  + " are off; once all servers are upgraded, run: skerry --as admin upgrade"
+                  + " --finalize"));
+    }
     if (groups.root().voters().size() == 1) {
       warnings.add(
           new HealthNotice(

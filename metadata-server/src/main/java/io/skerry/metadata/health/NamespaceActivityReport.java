@@ -13,6 +13,7 @@ import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.query.OldKeyUsage;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.conversion.ShareConversion;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.ClusterMap;
@@ -66,6 +67,12 @@ public final class NamespaceActivityReport {
           NoticeCode.QUOTA_SCAN,
           "is running an initial quota scan of a large directory; usage is approximate until it"
               + " completes");
+    }
+    if (new ShareConversion(state, namespace).isRunning()) {
+      addLine(
+          namespace,
+          NoticeCode.SHARE_CONVERSION,
+          "is converting its shares after the upgrade; they apply, but cannot be changed yet");
     }
     addTranscode(state, namespace);
     state

@@ -262,6 +262,11 @@ public final class BackgroundTasks {
     groups.addDataGroupInitializer(this::startRelocation);
     groups.addDataGroupInitializer(replica ->
         runner.every(
+            afterChanges(HALF_SECOND),
+            "share conversion of group " + replica.group(),
+            new ShareConverter(replica, groups.root(), rootCache, clock)::run));
+    groups.addDataGroupInitializer(replica ->
+        runner.every(
             afterChanges(SECOND),
             "mentioned IDs of group " + replica.group(),
             new MentionScanner(replica)::run));

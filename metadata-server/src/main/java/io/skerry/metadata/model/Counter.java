@@ -115,7 +115,15 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// milliseconds.
     STORE_ROLLBACK(89),
     /// Per namespace; not 0 once its share links are bound to their inodes.
-    LINKS_BOUND(170);
+    LINKS_BOUND(170),
+    /// A hash of the shares of format level 1 that a namespace is converting.
+    CONVERSION_INPUT(171),
+    /// The pass of that conversion in the upper 16 bits, and the last inode ID in the others.
+    CONVERSION_POSITION(172),
+    /// The time of its last step, in epoch nanoseconds. Remains afterwards.
+    SHARES_CONVERTED(173),
+    /// The time of the first step of a namespace's first conversion. Remains afterwards.
+    CONVERSION_STARTED(174);
 
     private final int number;
 

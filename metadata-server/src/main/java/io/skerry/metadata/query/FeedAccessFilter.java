@@ -1,5 +1,6 @@
 package io.skerry.metadata.query;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedBatch.Directory;
 import io.skerry.metadata.model.feed.FeedBatch.Event;
@@ -198,7 +199,11 @@ final class FeedAccessFilter {
     }
 
     private boolean wasAllowed(PathRole role, Directory directory, int bits) {
-      return role.allows(state, caller, asRecorded(directory), bits, batch.timeNanos());
+      // Shares of format level 1 gave nothing but ACL entries, even to the owners of directories.
+      boolean legacy =
+          batch.timeNanos() < state.counter(Counter.Kind.CONVERSION_STARTED, namespace);
+      return role.allows(
+          state, caller, asRecorded(directory), bits, legacy ? -1 : batch.timeNanos());
     }
 
     /// Returns a directory with the mode and ACL that it had, and the shares that it has now.

@@ -49,7 +49,7 @@ public record ListShares(Caller caller, Namespace namespace) {
             .takeWhile(it -> it.kind() != ShareIndex.Kind.LINK)
             .toList();
     for (ShareIndex row : rows) {
-      if (row.inode() != ShareIndex.TOTAL && namespace.roles().shares().isEmpty()) {
+      if (row.inode() != ShareIndex.TOTAL && isConverted()) {
         entries.addAll(
             of(state, new InodeId(row.inode()), it -> it.grantee().equals(row.grantee())));
       }
@@ -83,11 +83,15 @@ public record ListShares(Caller caller, Namespace namespace) {
     return entries;
   }
 
+  private boolean isConverted() {
+    return namespace.roles().shares().stream().noneMatch(Share::isActive);
+  }
+
   private List<Entry> of(StateReader state, InodeId id, Predicate<Share> selected) {
     Optional<Inode> inode = state.get(Inode.key(namespace.id(), id));
     // Until their conversion has finished, the shares of format level 1 are the ones that count.
     List<Share> shares =
-        (namespace.roles().shares().isEmpty()
+        (isConverted()
                 ? inode.stream()
                     .flatMap(it -> caller.active(it.sharing().grants()).stream())
                     .map(it -> it.of(id))

@@ -11,18 +11,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.ObjectStatus;
 import io.skerry.client.s3.OpenObject;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.s3.S3Server;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.syncdaemon.jobs.Job;
@@ -38,8 +43,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,10 +95,13 @@ final class ReleasedDataTest {
         assertOfflineReplica(sample, alice);
         assertMirror(sample, alice.files(), partner.files());
         assertUnusedId(admin);
+        assertSharesConvert(admin, alice, bob);
+        assertRemovalEndsAccess(alice.files(), bob.files());
       }
       running.restoreBackup();
       try (Skerry admin = running.connect("a", "admin");
-          Skerry alice = running.connect("a", "alice")) {
+          Skerry alice = running.connect("a", "alice");
+          Skerry bob = running.connect("a", "bob")) {
         running.awaitStorageNodes(admin);
         SkerryException refused =
             assertThrows(SkerryException.class, () -> alice.files().stat("/demo"));
@@ -100,6 +112,7 @@ final class ReleasedDataTest {
         try (FileReader inline = alice.files().open("/demo/inline")) {
           assertEquals(List.of(), inline.locations(0, 1).getFirst().nodes());
         }
+        assertSharesConvert(admin, alice, bob);
       }
     }
   }
@@ -110,6 +123,71 @@ final class ReleasedDataTest {
     Optional<String> owner = Optional.of(Integer.toString(next));
     admin.files().setOwner("/demo/last", owner, Optional.empty(), LinkPolicy.NO_FOLLOW);
     assertNotEquals(next, admin.cluster().createUser("newest", 0, List.of()).uid());
+  }
+
+  /// Finalizes the upgrade, which converts the shares.
+  private static void assertSharesConvert(Skerry admin, Skerry alice, Skerry bob)
+      throws IOException {
+    ClusterAdmin cluster = admin.cluster();
+    List<String> before = access(admin.files(), List.of(alice, bob));
+    assertTrue(alice.files().stat("/demo/dir").hasAcl());
+    assertTrue(notices(cluster).contains(NoticeCode.UPGRADE_NOT_FINALIZED));
+    for (var node : cluster.describe().nodes()) {
+      if (node.role() != Role.STORAGE && node.role() != Role.METADATA) {
+        cluster.removeNode(node.name(), /* lost= */ true);
+      }
+    }
+    await()
+        .atMost(RunningSample.TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(cluster::finalizeUpgrade);
+    await()
+        .atMost(RunningSample.TIMEOUT)
+        .until(() ->
+            !alice.files().stat("/demo/dir").hasAcl()
+                && !notices(cluster).contains(NoticeCode.SHARE_CONVERSION));
+    assertFalse(notices(cluster).contains(NoticeCode.UPGRADE_NOT_FINALIZED));
+    assertEquals(before, access(admin.files(), List.of(alice, bob)));
+    assertEquals(0700, alice.files().stat("/demo/dir").mode() & 0707);
+    assertEquals("user:bob", alice.files().shares().list("/demo/dir").getFirst().grantee());
+    assertHistory(alice.files());
+  }
+
+  private static List<NoticeCode> notices(ClusterAdmin cluster) throws IOException {
+    HealthReport health = cluster.health();
+    return Stream.concat(health.warnings().stream(), health.activities().stream())
+        .map(HealthNotice::code)
+        .toList();
+  }
+
+  /// Returns whether each user may read and write each entry, and search each directory.
+  private static List<String> access(FileSystem admin, List<Skerry> users) throws IOException {
+    List<String> results = new ArrayList<>();
+    Deque<FileStatus> pending = new ArrayDeque<>(List.of(admin.stat("/demo")));
+    while (!pending.isEmpty()) {
+      FileStatus entry = pending.remove();
+      if (entry.isDirectory()) {
+        admin.list(entry.path()).forEach(pending::add);
+      }
+      for (Skerry user : users) {
+        for (int bit : entry.isDirectory() ? List.of(4, 2, 1) : List.of(4, 2)) {
+          try {
+            var _ = user.files().access(entry.path(), bit);
+            results.add(entry.path() + " allows " + bit);
+          } catch (SkerryException e) {
+            results.add(entry.path() + " refuses " + bit);
+          }
+        }
+      }
+    }
+    return results;
+  }
+
+  private static void assertRemovalEndsAccess(FileSystem owner, FileSystem member)
+      throws IOException {
+    assertContent(member, "/demo/dir/hardlink", "/demo/inline", 100);
+    owner.shares().remove(owner.shares().list("/demo/dir").getFirst(), _ -> {});
+    assertThrows(SkerryException.class, () -> member.access("/demo/dir", 4));
   }
 
   private static void assertContent(FileSystem files, String path, String label, int size)

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.rules.conversion.RestoredEntries;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.ImplicitDirectories;
 import io.skerry.metadata.rules.inode.Inodes;
@@ -95,8 +96,13 @@ public record RestoreTrash(
     state.put(restored);
     new Dentries(state, nowNanos).add(directory, slot.name(), restored);
     tree.offer(restored.key(), offer);
-    BoundLinks.endBelow(state, restored);
+    endWithdrawnAccess(state, restored);
     return Outcome.done(inode.id().value());
+  }
+
+  private void endWithdrawnAccess(Overlay state, Inode restored) {
+    BoundLinks.endBelow(state, restored);
+    RestoredEntries.update(state, restored.key(), nowNanos);
   }
 
   private PathWalk.Slot destination(

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rules.inode;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -144,8 +145,12 @@ public final class TrashPermissions {
             || found
                 .get()
                 .role()
-                .allows(
-                    state, caller, found.get().directory(), Permissions.WRITE, row.removedNanos()));
+                .allows(state, caller, found.get().directory(), Permissions.WRITE, asOf(row)));
+  }
+
+  /// A converted share is older than its grant. The watermark tells which entries precede it.
+  private long asOf(TrashedInode row) {
+    return Math.max(row.removedNanos(), state.counter(Counter.Kind.SHARES_CONVERTED, namespace));
   }
 
   /// Returns whether the entry may be included in the caller's listings.

@@ -1,9 +1,11 @@
 package io.skerry.metadata.rules.permission;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.history.DeletedDirectory;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePoint;
@@ -130,11 +132,19 @@ public final class HistoryPermissions {
   private boolean grantedThen(FileVersion version, Inode then, int bits) {
     StateReader live = state.forHistory();
     return Permissions.grantsInPlace(live, caller, then, bits)
-        || version.names().stream()
-            .anyMatch(name ->
-                roleIn(version.namespace(), name.directory())
-                    .at(live, caller, then.withId(version.inode()))
-                    .allows(live, caller, then, bits, version.createdNanos()));
+        || (!precedesConversion(version, then)
+            && version.names().stream()
+                .anyMatch(name ->
+                    roleIn(version.namespace(), name.directory())
+                        .at(live, caller, then.withId(version.inode()))
+                        .allows(live, caller, then, bits, version.createdNanos())));
+  }
+
+  /// Shares of format level 1 gave nothing but ACL entries, even to the owners of directories.
+  private boolean precedesConversion(FileVersion version, Inode then) {
+    return then.sharing().equals(Sharing.NONE)
+        && version.createdNanos()
+            < state.forHistory().counter(Counter.Kind.SHARES_CONVERTED, version.namespace());
   }
 
   private PathRole roleIn(int namespace, InodeId directory) {
@@ -160,7 +170,29 @@ public final class HistoryPermissions {
             (canSearch(version.namespace(), directory) || isShared(version))
                 && (refusing.isEmpty()
                     || (wasShared(version, then, directory)
-                        && ancestors(state.forHistory(), then, directory).containsAll(refusing))));
+                        && leadingTo(version, then, directory).containsAll(refusing))));
+  }
+
+  /// Returns the present ancestors that can stand for those that a version has recorded. Converting
+  /// a share gives its directories their earlier modes again, although they admit the members.
+  private List<AccessControl> leadingTo(FileVersion version, Inode then, InodeId directory) {
+    StateReader live = state.forHistory();
+    if (!precedesConversion(version, then)) {
+      return ancestors(live, then, directory);
+    }
+    List<AccessControl> refusing = new ArrayList<>();
+    Optional<Inode> next = present(version.namespace(), directory);
+    for (int depth = 0; next.isPresent() && depth < MAX_STEPS; depth++) {
+      Inode ancestor = next.get();
+      if (!grants(ancestor, Permissions.EXECUTE)) {
+        refusing.add(Permissions.access(live, ancestor));
+      }
+      next =
+          ancestor.parent() == 0 || ancestor.id().equals(InodeId.ROOT)
+              ? Optional.empty()
+              : present(version.namespace(), new InodeId(ancestor.parent()));
+    }
+    return refusing;
   }
 
   /// Returns whether the version's file itself is shared with the caller.
@@ -173,13 +205,14 @@ public final class HistoryPermissions {
   /// A share of format level 1 left entries in the file's ACL.
   private boolean wasShared(FileVersion version, Inode then, InodeId directory) {
     return (then.extras().acl() != 0 && caller.grants().hasShares())
-        || roleIn(version.namespace(), directory)
-            .at(state.forHistory(), caller, then.withId(version.inode()))
-            .isReachedBy(
-                caller,
-                Permissions.access(state.forHistory(), then),
-                Permissions.READ,
-                version.createdNanos());
+        || (!precedesConversion(version, then)
+            && roleIn(version.namespace(), directory)
+                .at(state.forHistory(), caller, then.withId(version.inode()))
+                .isReachedBy(
+                    caller,
+                    Permissions.access(state.forHistory(), then),
+                    Permissions.READ,
+                    version.createdNanos()));
   }
 
   /// Checks the present permissions of an inode in a snapshot and those of its successors.

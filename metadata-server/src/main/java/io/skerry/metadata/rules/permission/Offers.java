@@ -11,7 +11,10 @@ import java.util.Optional;
 public record Offers(StateReader state, Caller caller) {
   /// Returns the inode after its owner or a superuser has created it in a directory.
   public Inode offered(Inode inode, InodeId directory) {
-    return caller.isMirror() || !ShareCoverage.isGranted(state, inode.namespace(), directory)
+    return caller.isMirror()
+            || !ShareCoverage.isGranted(state, inode.namespace(), directory)
+            || UnconvertedEntries.contains(
+                state, state.get(Inode.key(inode.namespace(), directory)).orElseThrow())
         ? inode
         : inode.withSharing(inode.sharing().withOffer(own()));
   }
@@ -19,7 +22,9 @@ public record Offers(StateReader state, Caller caller) {
   /// Returns the inode after its owner or a superuser has set its permissions. That offers an entry
   /// which its shares did not reach; others need no change.
   public Inode offeredInPlace(Inode inode) {
-    if (inode.parent() == 0 || inode.id().equals(InodeId.ROOT)) {
+    if (inode.parent() == 0
+        || inode.id().equals(InodeId.ROOT)
+        || UnconvertedEntries.contains(state, inode)) {
       return inode;
     }
     boolean reached =
@@ -38,7 +43,9 @@ public record Offers(StateReader state, Caller caller) {
 
   /// Returns the offer of an inode that is about to get a name in another directory.
   public Sharing.Offer afterMove(Inode inode, InodeId directory) {
-    if (caller.isMirror() || !Privacy.isRecorded(state)) {
+    if (caller.isMirror()
+        || !Privacy.isRecorded(state)
+        || UnconvertedEntries.contains(state, inode)) {
       return inode.sharing().offer();
     }
     boolean shared = ShareCoverage.isGranted(state, inode.namespace(), directory);

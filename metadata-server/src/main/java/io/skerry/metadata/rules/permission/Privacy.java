@@ -18,8 +18,11 @@ public final class Privacy {
 
   public static boolean isPrivate(StateReader state, Inode inode) {
     return (inode.ownership().mode() & OTHERS) == 0
-        && isPrivate(
-            inode.ownership(), Acls.entries(state, inode.namespace(), inode.extras().acl()));
+        && isPrivate(state, inode, Acls.entries(state, inode.namespace(), inode.extras().acl()));
+  }
+
+  private static boolean isPrivate(StateReader state, Inode inode, List<Acl.Entry> acl) {
+    return isPrivate(inode.ownership(), acl) && !UnconvertedEntries.isShared(state, inode, acl);
   }
 
   /// Named ACL entries admit their own users and groups, and leave the entry private for the rest.
@@ -79,7 +82,7 @@ public final class Privacy {
   /// withholds it from somebody, who could otherwise follow the link.
   public static boolean isHiddenFromLinks(StateReader state, Inode inode) {
     List<Acl.Entry> acl = Acls.entries(state, inode.namespace(), inode.extras().acl());
-    return isPrivate(inode.ownership(), acl)
+    return isPrivate(state, inode, acl)
         || acl.stream()
             .anyMatch(it -> it.tag().isNamed() && (it.permissions() & Permissions.READ) == 0);
   }

@@ -48,6 +48,11 @@ record ShareReach(List<Membership> memberships) {
       };
     }
 
+    /// Returns whether this is that of an owner, or may come from one of the unconverted shares.
+    boolean awaits(List<Share> pending) {
+      return sinceNanos == 0 || pending.stream().anyMatch(it -> it.grantee().equals(grantee));
+    }
+
     private Membership sponsoredBy(int uid) {
       return new Membership(grantee, bits, uid, sinceNanos, granted);
     }
@@ -99,8 +104,16 @@ record ShareReach(List<Membership> memberships) {
     boolean isPrivate = Privacy.isPrivate(state, entry);
     Share.Grantee self = Share.Grantee.user(caller.uid());
     Set<Membership> next = new LinkedHashSet<>();
-    if (!isPrivate) {
+    // A snapshot has the shares of its time, although the path to it starts at the present root.
+    boolean snapshot =
+        entry.id().number() == InodeId.ROOT.number()
+            && entry.id().view() != InodeId.SNAPSHOT_DIRECTORY_VIEW;
+    if (!isPrivate && !snapshot) {
       memberships.forEach(it -> it.at(entry).ifPresent(next::add));
+    }
+    if (!owner && !next.isEmpty()) {
+      List<Share> pending = UnconvertedEntries.pendingShares(state, entry);
+      next.removeIf(it -> !pending.isEmpty() && it.awaits(pending));
     }
     for (Grant grant : caller.active(entry.sharing().grants())) {
       int sponsor =

@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.permission.Offers;
 import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.rules.permission.TreeOwnership;
 import io.skerry.metadata.rules.permission.TreeSurvey;
+import io.skerry.metadata.rules.permission.UnconvertedEntries;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -40,6 +41,12 @@ public record MovedTree(Overlay state, Caller caller) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
           FormatLevel.notFinalized("Moving into or out of this shared directory"));
+    }
+    if (entry.sharing().offer() != Sharing.Offer.INHERITED
+        && UnconvertedEntries.contains(state, to)) {
+      throw new RejectedException(
+          ErrorCode.CROSS_NAMESPACE,
+          "The destination's shares are being converted after the upgrade; copy the files instead");
     }
     if (caller.grants().hasShares()
         && !after.directories().containsAll(before.directories())

@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.rules.permission.ShareCoverage;
+import io.skerry.metadata.rules.permission.UnconvertedEntries;
 import io.skerry.metadata.rules.version.EditorNames;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.FileType;
@@ -162,9 +163,15 @@ public record Saves(Overlay state, Caller caller, long nowNanos) {
     Inode.Ownership other = original.ownership();
     ModeOrigin origin =
         other.origin() == ModeOrigin.DEFAULT ? ModeOrigin.DEFAULT : ModeOrigin.CHOSEN;
+    // The meaning of an ACL depends on whether its inode has been converted.
+    Sharing sharing =
+        UnconvertedEntries.contains(state, file) || UnconvertedEntries.contains(state, original)
+            ? file.sharing().withOffer(original.sharing().offer())
+            : file.sharing();
     return FileKeys.markExposedIfRestricted(
         file,
         file.withOwnership(new Inode.Ownership(own.uid(), own.gid(), other.mode() & 0777, origin))
-            .withExtras(file.extras().withAcl(original.extras().acl())));
+            .withExtras(file.extras().withAcl(original.extras().acl()))
+            .withSharing(sharing));
   }
 }

@@ -44,6 +44,10 @@ public enum NoticeCode implements DiagnosticCode {
       "In the last week, a mirror link imported an account under another name or ID,"
           + " or did not apply a change; or it omits a share or a credential.",
       "See `skerry mirror status`."),
+  UPGRADE_NOT_FINALIZED(
+      "The cluster keeps to the formats of an earlier release, so features and protections that"
+          + " need the new ones are off.",
+      "Upgrade all servers, then run `skerry upgrade --finalize`."),
   JOB_PAUSED("A background job is paused.", "Wait, or run `skerry job resume JOB`."),
   REPAIR_PROGRESS("Lost replicas are being replaced.", "None."),
   DRAIN_PROGRESS("A storage node's replicas are being copied to other nodes.", "None."),
@@ -111,6 +115,9 @@ public enum NoticeCode implements DiagnosticCode {
   SERVER_NEVER_STARTED(
       "A server was issued a certificate but has never sent a heartbeat.",
       "Start it, or run `skerry node revoke NAME`."),
+  SHARE_CONVERSION(
+      "A namespace's shares are being converted after an upgrade, and cannot be changed meanwhile.",
+      "None."),
   QUOTA_SCAN(
       "The usage of a new directory quota is being computed and is approximate meanwhile.",
       "None."),
