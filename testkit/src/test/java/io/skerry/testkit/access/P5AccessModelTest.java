@@ -1,6 +1,7 @@
 package io.skerry.testkit.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.ShareStatus;
@@ -90,7 +91,8 @@ class P5AccessModelTest {
         work(cluster, restored, () -> TwoSites.runOnce(link));
         TwoSites.at(sites.b(), link).failover(false);
         apply(AccessModel::recover);
-        TwoSites.runOnce(link);
+        // This round tells the former primary of its successor, and freezes it.
+        assertThrows(IOException.class, () -> TwoSites.runOnce(link));
         work(cluster, sites.b(), () -> {});
       }
     } catch (Exception | AssertionError e) {

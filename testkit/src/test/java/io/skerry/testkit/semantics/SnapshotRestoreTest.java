@@ -2,6 +2,7 @@ package io.skerry.testkit.semantics;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -234,6 +235,36 @@ class SnapshotRestoreTest {
     assertEquals(original, describe());
     assertTrue(files.list(at("d")).toList().containsAll(done));
     assertEquals(3, files.snapshots().list(namespace).size());
+  }
+
+  @Test
+  void entriesThatWereMadePrivateStayPrivateUnlessReopened() throws IOException {
+    List<String> withheld = List.of("edited", "acl", "moved", "deleted", "dir", "gone");
+    for (String name : List.of("edited", "acl", "moved", "deleted", "dir/f", "gone/f", "open")) {
+      write(name, "old");
+    }
+    cli.succeed("setfacl", "-m", "user:bob:r", at("acl"));
+    files.snapshots().create(namespace, "s");
+    Map<String, Object> original = describe();
+    write("edited", "new");
+    for (String name : withheld) {
+      cli.succeed("chmod", "go=", at(name));
+    }
+    files.rename(at("moved"), at("away"), false);
+    cli.succeed("rm", "-r", at("deleted"), at("gone"), at("open"));
+
+    CliRun.Result result = restore("s", "--as", "admin");
+    assertEquals(0, result.exitCode(), result::err);
+    assertTrue(result.err().contains("snapshot: 6; --reopen"), result::err);
+    for (String name : withheld) {
+      assertTrue(files.stat(at(name)).isPrivate(), name);
+    }
+    assertEquals("old", read(at("edited")));
+    assertFalse(files.stat(at("open")).isPrivate());
+    assertTrue(restore("s", "--dry-run", "--json").out().startsWith("{\"entries\":[],"));
+
+    assertEquals("", restore("s", "--reopen").err());
+    assertEquals(original, describe());
   }
 
   @Test

@@ -33,7 +33,7 @@ final class RecoveryPointRestore implements RestoreListener {
     RecoveryPointRestore result = new RecoveryPointRestore();
     SnapshotRestore restore =
         SnapshotRestore.of(side.client(), side.row().namespace(), point.get().snapshot(), List.of())
-            .withSharing();
+            .with(SnapshotRestore.Access.SHARING);
     restore.run(result);
     if (!result.failures.isEmpty()) {
       // At a quota, a file fits only after the files that the round added have been removed.

@@ -30,6 +30,7 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
       long updated,
       long deleted,
       long unchanged,
+      long keptPrivate,
       long conflicts,
       long failures,
       List<String> problems) {}
@@ -43,6 +44,7 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
   private final List<String> problems = new ArrayList<>();
   private Optional<ProgressBar> progress = Optional.empty();
   private Optional<String> safetyName = Optional.empty();
+  private long keptPrivate;
   private long conflicts;
   private long failures;
   private boolean jsonStarted;
@@ -90,6 +92,11 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
   }
 
   @Override
+  public synchronized void keptPrivate(String path) {
+    keptPrivate++;
+  }
+
+  @Override
   public synchronized void conflict(String path) {
     conflicts++;
     problem(path + ": kept, because it changed after the safety snapshot");
@@ -125,6 +132,7 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
                   count(Action.UPDATE),
                   count(Action.DELETE),
                   count(Action.UNCHANGED),
+                  keptPrivate,
                   conflicts,
                   failures,
                   problems));
@@ -143,6 +151,12 @@ final class RestoreReport implements RestoreListener, AutoCloseable {
               count(Action.UPDATE),
               count(Action.DELETE),
               count(Action.UNCHANGED)));
+      if (keptPrivate > 0) {
+        terminal.note(
+            "kept private, unlike in the snapshot: "
+                + keptPrivate
+                + "; --reopen restores their modes");
+      }
     }
     if (conflicts + failures > 0) {
       throw CommandException.of(

@@ -34,6 +34,11 @@ public final class SnapshotRestoreCommand extends Subcommand {
   @Option(names = "--dry-run", description = "List the changes without making them.")
   private boolean dryRun;
 
+  @Option(
+      names = "--reopen",
+      description = "Also restore the modes of entries that have been made private since.")
+  private boolean reopen;
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -74,7 +79,8 @@ public final class SnapshotRestoreCommand extends Subcommand {
   private void restore(Skerry skerry, RemotePath target) throws IOException {
     List<String> names = target.names();
     SnapshotRestore restore =
-        SnapshotRestore.of(skerry, names.getFirst(), name, names.subList(1, names.size()));
+        SnapshotRestore.of(skerry, names.getFirst(), name, names.subList(1, names.size()))
+            .with(reopen ? SnapshotRestore.Access.MODES : SnapshotRestore.Access.KEEP_PRIVATE);
     if (!dryRun && !yes) {
       confirm(target);
     }

@@ -6,6 +6,7 @@ import io.skerry.client.EntrySharing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
+import io.skerry.client.Restrictions;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
@@ -23,15 +24,18 @@ import java.util.Optional;
 /// The checks and attribute changes that files and directories share. Thread-safe.
 ///
 /// @param safety empty in a dry run
-/// @param restoresSharing see [SnapshotRestore#withSharing]
 record RestoreContext(
     FileSystem files,
     UserAccount caller,
     SnapshotStatus snapshot,
     Optional<SnapshotStatus> safety,
-    boolean restoresSharing) {
+    SnapshotRestore.Access access) {
   boolean isDryRun() {
     return safety.isEmpty();
+  }
+
+  private boolean restoresSharing() {
+    return access == SnapshotRestore.Access.SHARING;
   }
 
   private boolean isAdministrator() {
@@ -136,7 +140,7 @@ record RestoreContext(
 
   boolean hasAttributesExceptTimes(FileStatus live, FileStatus source) throws SkerryException {
     if (!hasOwnership(live, source)
-        || (restoresSharing && !live.sharing().equals(source.sharing()))
+        || (restoresSharing() && !live.sharing().equals(source.sharing()))
         || live.hasAcl() != source.hasAcl()
         || live.hasXattrs() != source.hasXattrs()) {
       return false;
@@ -158,7 +162,10 @@ record RestoreContext(
 
   EntryAttributes attributes(String path, FileStatus entry) throws SkerryException {
     EntryAttributes attributes = ClusterStore.attributes(files, path, entry);
-    return restoresSharing
+    if (entry.isPrivate() && (entry.mode() & 077) == 0) {
+      attributes = Restrictions.PRIVATE.applyTo(attributes); // see KeptPrivacy
+    }
+    return restoresSharing()
         ? attributes.withSharing(entry.sharing().or(() -> Optional.of(EntrySharing.NONE)))
         : attributes;
   }

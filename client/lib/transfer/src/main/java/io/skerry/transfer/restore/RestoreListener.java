@@ -22,6 +22,9 @@ public interface RestoreListener {
   /// Called when an entry is complete. A directory follows its entries.
   void completed(Action action, String path);
 
+  /// Called for an entry that stays private although it was not in the snapshot.
+  default void keptPrivate(String path) {}
+
   /// Called for an entry that is kept because it changed after the safety snapshot.
   void conflict(String path);
 

@@ -33,11 +33,22 @@ public final class SnapshotRestore {
   /// The entries in the snapshot from its root down to the one to restore.
   private final List<FileStatus> sources;
 
-  private final boolean restoresSharing;
+  private final Access access;
+
+  /// How much of the access that others had in the snapshot returns.
+  public enum Access {
+    /// Modes and ACLs, except that entries that have been made private since stay private.
+    KEEP_PRIVATE,
+    /// All modes and ACLs.
+    MODES,
+    /// Also shares and share links, for the administrator who runs a failover. Those that have been
+    /// withdrawn stay without effect.
+    SHARING
+  }
 
   private SnapshotRestore(
-      Skerry client, SnapshotStatus snapshot, List<FileStatus> sources, boolean restoresSharing) {
-    this.restoresSharing = restoresSharing;
+      Skerry client, SnapshotStatus snapshot, List<FileStatus> sources, Access access) {
+    this.access = access;
     this.client = client;
     this.snapshot = snapshot;
     this.sources = List.copyOf(sources);
@@ -72,13 +83,12 @@ public final class SnapshotRestore {
       entry = files.stat(PinnedPath.inDirectory(child, entry.inode()));
       sources.add(entry);
     }
-    return new SnapshotRestore(client, snapshot, sources, /* restoresSharing= */ false);
+    return new SnapshotRestore(client, snapshot, sources, Access.KEEP_PRIVATE);
   }
 
-  /// Returns a restore that also brings back shares and share links, for the administrator who runs
-  /// a failover. Those that have been withdrawn stay without effect.
-  public SnapshotRestore withSharing() {
-    return new SnapshotRestore(client, snapshot, sources, /* restoresSharing= */ true);
+  /// Returns a restore that differs from the default, [Access#KEEP_PRIVATE].
+  public SnapshotRestore with(Access restored) {
+    return new SnapshotRestore(client, snapshot, sources, restored);
   }
 
   /// Takes a safety snapshot, then restores. Missing ancestors of the path are created. Everything
@@ -101,8 +111,7 @@ public final class SnapshotRestore {
   private void restore(Optional<SnapshotStatus> safety, RestoreListener listener)
       throws IOException {
     var context =
-        new RestoreContext(
-            client.files(), client.cluster().whoAmI(), snapshot, safety, restoresSharing);
+        new RestoreContext(client.files(), client.cluster().whoAmI(), snapshot, safety, access);
     try (HardLinkTable links = new HardLinkTable()) {
       new TreeRestore(context, new FileRestore(context, links), listener).run(sources);
     }

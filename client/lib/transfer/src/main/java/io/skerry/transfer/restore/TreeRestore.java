@@ -31,6 +31,7 @@ final class TreeRestore {
   private final RestoreContext context;
   private final FileRestore fileRestore;
   private final RestoreListener listener;
+  private final KeptPrivacy privacy;
   private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
   private final Semaphore idleThreads = new Semaphore(THREADS);
   private final Deque<Map.Entry<Directory, ListingMerge>> stack = new ArrayDeque<>();
@@ -61,6 +62,7 @@ final class TreeRestore {
     this.context = context;
     this.fileRestore = fileRestore;
     this.listener = listener;
+    this.privacy = new KeptPrivacy(context, listener);
   }
 
   /// @param sources the entries in the snapshot from its root down to the one to restore
@@ -93,7 +95,9 @@ final class TreeRestore {
     Optional<FileStatus> live = Optional.of(context.files().stat(target.path()));
     for (int i = 1; i < sources.size(); i++) {
       if (live.isEmpty()) {
-        DirectoryRestore created = DirectoryRestore.create(context, target, sources.get(i - 1));
+        DirectoryRestore created =
+            DirectoryRestore.create(
+                context, target, privacy.apply(target, sources.get(i - 1), live));
         parent = directory(parent, target, created, () -> {});
       } else if (live.get().isDirectory()) {
         parent = existing(target.path(), live.get().inode());
@@ -139,9 +143,21 @@ final class TreeRestore {
           target.path(),
           () -> {
             parent.prepare().run();
-            listener.completed(fileRestore.restore(target, source, live), target.path());
+            restoreFile(target, source, live);
           });
     }
+  }
+
+  private void restoreFile(Location target, Optional<FileStatus> source, Optional<FileStatus> live)
+      throws IOException {
+    listener.completed(
+        fileRestore.restore(target, wanted(target, source, live), live), target.path());
+  }
+
+  private Optional<FileStatus> wanted(
+      Location target, Optional<FileStatus> source, Optional<FileStatus> live)
+      throws SkerryException {
+    return source.isEmpty() ? source : Optional.of(privacy.apply(target, source.get(), live));
   }
 
   private void enterMissing(
@@ -151,9 +167,10 @@ final class TreeRestore {
     context.requireCreatable(target, source);
     parent.prepare().run();
     if (obstacle.isPresent()) {
-      listener.completed(fileRestore.restore(target, Optional.empty(), obstacle), target.path());
+      restoreFile(target, Optional.empty(), obstacle);
     }
-    DirectoryRestore created = DirectoryRestore.create(context, target, source);
+    DirectoryRestore created =
+        DirectoryRestore.create(context, target, privacy.apply(target, source, obstacle));
     stack.push(Map.entry(directory(parent, target, created, () -> {}), entries));
   }
 
@@ -166,14 +183,15 @@ final class TreeRestore {
       parent.prepare().run();
       if (source.isPresent()) {
         context.requireCreatable(target, source.get());
-        afterward =
-            () ->
-                listener.completed(
-                    fileRestore.restore(target, source, Optional.empty()), target.path());
+        afterward = () -> restoreFile(target, source, Optional.empty());
       }
     }
     Directory directory =
-        directory(parent, target, DirectoryRestore.open(context, original, live), afterward);
+        directory(
+            parent,
+            target,
+            DirectoryRestore.open(context, wanted(target, original, Optional.of(live)), live),
+            afterward);
     try {
       Iterable<FileStatus> sources = original.isPresent() ? list(original.get()) : List.of();
       stack.push(Map.entry(directory, new ListingMerge(sources, list(live))));
