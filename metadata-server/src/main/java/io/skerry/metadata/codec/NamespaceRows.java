@@ -2,9 +2,9 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.RoleRow;
 import io.skerry.proto.stored.RolesRow;

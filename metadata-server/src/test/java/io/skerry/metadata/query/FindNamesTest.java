@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.MakeSymbolicLink;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;

@@ -15,7 +15,7 @@ import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

@@ -2,13 +2,13 @@ package io.skerry.metadata.command.policy;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

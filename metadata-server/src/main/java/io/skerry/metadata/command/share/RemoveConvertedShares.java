@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.share;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -1,6 +1,5 @@
 package io.skerry.metadata.model.file;
 
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Optional;

@@ -14,8 +14,8 @@ import static io.skerry.proto.settings.NamespaceSetting.VERSIONS;
 import static io.skerry.proto.settings.NamespaceSetting.VERSIONS_MAX_AGE;
 
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.AccountIdMap;

@@ -1,6 +1,7 @@
 package io.skerry.metadata.model.namespace;
 
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Collections;

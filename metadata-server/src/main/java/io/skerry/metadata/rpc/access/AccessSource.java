@@ -2,9 +2,9 @@ package io.skerry.metadata.rpc.access;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.skerry.metadata.rpc.access;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.rpc.DirectoryPathInfo;
 import io.skerry.proto.rpc.PolicyInfo;
 import io.skerry.proto.types.InodeId;

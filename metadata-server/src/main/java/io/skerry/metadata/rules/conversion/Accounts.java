@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.conversion;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Grant;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.rules.permission.AccountNames;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceRole;

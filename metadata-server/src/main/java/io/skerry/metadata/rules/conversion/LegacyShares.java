@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.conversion;
 
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;

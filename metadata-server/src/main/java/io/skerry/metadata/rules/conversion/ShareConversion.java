@@ -2,8 +2,8 @@ package io.skerry.metadata.rules.conversion;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.LinkScope;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.path;
 
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.chunk.ShareIndex;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;

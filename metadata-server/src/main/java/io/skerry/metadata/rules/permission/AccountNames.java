@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.file.Acl;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 
 /// Names users and user groups in error messages. An ID without an account is shown as a number.
 public interface AccountNames {

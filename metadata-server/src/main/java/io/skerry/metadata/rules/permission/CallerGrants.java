@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.chunk.ShareIndex;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;

@@ -2,8 +2,8 @@ package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

@@ -3,7 +3,7 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;

@@ -2,9 +2,9 @@ package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 

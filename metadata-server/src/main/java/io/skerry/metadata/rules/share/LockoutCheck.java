@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.share;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;

@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Ancestry;

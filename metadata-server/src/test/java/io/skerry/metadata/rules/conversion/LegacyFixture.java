@@ -19,7 +19,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.AccountNames;
 import io.skerry.metadata.rules.permission.AclRules;

@@ -14,7 +14,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.model.namespace.Share;
+import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.query.ListTrash;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.account.IdChange;

@@ -1,7 +1,6 @@
-package io.skerry.metadata.model.namespace;
+package io.skerry.metadata.model.file;
 
 import io.skerry.metadata.model.EnumNumbers;
-import io.skerry.metadata.model.file.Acl;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 
