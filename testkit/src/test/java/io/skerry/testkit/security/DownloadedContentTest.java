@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.provision.PidFile;
@@ -11,16 +12,21 @@ import io.skerry.testkit.cluster.Commands;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.transfer.tree.EntryMover;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files that bob supplies never become alice's configuration, identity, sync state or hooks.
 @ExtendWith(SharedCluster.class)
@@ -186,6 +192,60 @@ final class DownloadedContentTest {
     assertEquals(
         Files.readString(bob.home().resolve("tree/plain/.git/config")),
         Files.readString(alice.home().resolve("tree/plain/.git/config")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-r", "-r --reflink"})
+  void aCopyOrAMoveDoesNotMakeAnotherUsersHooksOwn(String options) throws IOException {
+    for (String git : List.of("r/.git", "bare")) {
+      write(alice, "tree/" + git + "/hooks/own", "command");
+      write(alice, "tree/" + git + "/hooks/edited", "command");
+      for (String marker : List.of("HEAD", "objects/o", "refs/r")) {
+        write(alice, "tree/" + git + "/" + marker, "");
+      }
+    }
+    write(bob, "file", "command of bob");
+    run(alice, "put -r tree @");
+    run(alice, "cp " + options + " @/tree @/before");
+    run(alice, "chmod -R 777 @/tree");
+    run(bob, "mkdir -p @/tree/src/hooks");
+    for (String path :
+        List.of("r/.git/hooks/edited", "bare/hooks/edited", "bare/config", "src/hooks/x")) {
+      run(bob, "put -f file @/tree/" + path);
+    }
+    assertEquals("alice", run(alice, "stat -c %U @/tree/r/.git/hooks/edited"));
+
+    refused("cp " + options + " @/tree @/copy", RUNS_COMMANDS);
+    assertEquals(
+        List.of("bare/hooks/own", "r/.git/hooks/own", "src/hooks/x"),
+        run(alice, "find @/copy -type f")
+            .replace(remote + "/copy/", "")
+            .lines()
+            .filter(it -> it.matches(".*(hooks/.*|config)"))
+            .sorted()
+            .toList());
+    refused("cp " + options + " @/tree/src/hooks/x @/before/r/.git/hooks/new", RUNS_COMMANDS);
+    run(alice, "cp --trust-repositories " + options + " @/tree @/trusted");
+
+    run(alice, "mkdir -m 700 @/private");
+    run(alice, "mv @/tree/r @/private/r");
+    refused("get -r @/private/r moved", "hooks/edited: not downloaded");
+    assertTrue(Files.exists(alice.home().resolve("moved/.git/hooks/own")));
+  }
+
+  @Test
+  void theConsolesCopyLeavesOutAnotherUsersHooks() throws IOException {
+    write(bob, "r/.git/hooks/pre-commit", "command");
+    write(bob, "r/file", "text");
+    run(bob, "put -r r @");
+    List<Throwable> failures = new CopyOnWriteArrayList<>();
+    try (Skerry client = cluster.connect("alice")) {
+      var target = new EntryMover.Target(remote + "/copy", Optional.empty());
+      assertFalse(
+          new EntryMover(client, failures::add).copy(client.files().stat(remote + "/r"), target));
+    }
+    assertTrue(failures.toString().contains(RUNS_COMMANDS), failures.toString());
+    assertEquals(remote + "/copy/file", run(alice, "find @/copy -type f"));
   }
 
   @Test

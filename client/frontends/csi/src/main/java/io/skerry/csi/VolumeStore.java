@@ -142,7 +142,9 @@ final class VolumeStore {
     AtomicReference<Throwable> failure = new AtomicReference<>();
     var settings =
         new TransferSettings(
-            COPY_THREADS, PathFilter.ALL, Set.of(Flag.CLONE, Flag.OWNERS, Flag.NUMERIC_IDS));
+            COPY_THREADS,
+            PathFilter.ALL,
+            Set.of(Flag.CLONE, Flag.OWNERS, Flag.NUMERIC_IDS, Flag.TRUST_REPOSITORIES));
     ClusterStore store = new ClusterStore(client, files);
     EntryAttributes top = ClusterStore.attributes(files, from, files.stat(from));
     try (Transfer transfer =

@@ -199,7 +199,8 @@ final class DirectoryCopy extends EntryCopy {
         || has(Flag.OWNERS)
         || inherits()
         || !imposed().equals(Restrictions.NONE)
-        || !context.settings.filter().isEmpty()) {
+        || !context.settings.filter().isEmpty()
+        || !(has(Flag.TRUST_REPOSITORIES) || context.to.admitsClone(source, target))) {
       return false;
     }
     Optional<TreeClone> clone = context.to.cloneTree(source, target);

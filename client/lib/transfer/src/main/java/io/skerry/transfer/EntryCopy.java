@@ -102,6 +102,9 @@ abstract class EntryCopy implements Runnable {
   final void screen(Entry version, Download.Reader content) throws IOException {
     Download.Kind kind = version.isRegular() ? Download.Kind.FILE : Download.Kind.LINK;
     if (!has(Flag.TRUST_REPOSITORIES)) {
+      if (context.sameStore) {
+        context.to.screenCopy(version, target);
+      }
       context.to.screen(
           target,
           new Download(

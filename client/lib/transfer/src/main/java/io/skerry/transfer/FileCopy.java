@@ -168,7 +168,7 @@ final class FileCopy extends EntryCopy {
   }
 
   private void copy() throws IOException {
-    if (has(Flag.DRY_RUN) || !source.isRegular()) {
+    if (has(Flag.DRY_RUN) || has(Flag.CLONE) || !source.isRegular()) {
       screen(
           source,
           maxBytes -> {

@@ -30,7 +30,7 @@ public record TransferSettings(int parallelism, PathFilter filter, Set<Flag> fla
     CLONE,
     /// Report every entry to the listener, even if that prevents cloning a tree in one step.
     ITEMIZE,
-    /// Also download the hooks and settings of repositories that other users may have written.
+    /// Also copy the hooks and settings of repositories that other users may have written.
     TRUST_REPOSITORIES,
     /// Report what would be copied and change nothing.
     DRY_RUN

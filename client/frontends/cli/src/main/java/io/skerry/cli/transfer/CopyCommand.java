@@ -27,6 +27,13 @@ public final class CopyCommand extends TransferCommand {
           "Create copy-on-write clones instead of copying data. Works within a namespace.")
   private boolean reflink;
 
+  @Option(
+      names = "--trust-repositories",
+      description =
+          "Also copy Git and Mercurial hooks and settings that other users wrote. The copies"
+              + " count as your own, and can run commands as you.")
+  private boolean trustRepositories;
+
   @Parameters(
       paramLabel = "SOURCE... TARGET",
       hideParamSyntax = true,
@@ -36,6 +43,7 @@ public final class CopyCommand extends TransferCommand {
 
   @Override
   public Integer call() throws IOException {
+    options.trustRepositories = trustRepositories;
     return transfer(Direction.WITHIN, paths, reflink);
   }
 }

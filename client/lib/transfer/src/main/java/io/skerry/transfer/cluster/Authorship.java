@@ -25,11 +25,10 @@ public record Authorship(FileSystem files, int uid) {
       return false;
     }
     String path = files.realPath(parent(entry.path())) + "/" + entry.name();
-    // The history of an entry in a snapshot is that of the live path.
-    String live = path.replaceFirst("^(/[^/]+)/\\.snapshots/[^/]+", "$1");
+    String live = WriteHistory.livePath(path);
     return !isShared(live, entry.owner())
         && !isWritableByOthers(entry, path)
-        && (!entry.isRegular() || hasOnlyAuthor(live, entry.owner()));
+        && (!entry.isRegular() || new WriteHistory(files).hasOnlyAuthor(live, entry.owner()));
   }
 
   private static String parent(String path) {
@@ -96,17 +95,5 @@ public record Authorship(FileSystem files, int uid) {
       }
     }
     return false;
-  }
-
-  /// The versions reveal an edit from a time when the file was shared.
-  private boolean hasOnlyAuthor(String path, String user) throws SkerryException {
-    try {
-      return files.versions().list(path).stream().allMatch(it -> it.author().equals(user));
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-      return true; // It exists only in a snapshot.
-    }
   }
 }

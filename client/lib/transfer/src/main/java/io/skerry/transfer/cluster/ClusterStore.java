@@ -32,6 +32,7 @@ import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.PendingFile;
 import io.skerry.transfer.store.Store;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -72,6 +73,7 @@ public final class ClusterStore implements Store {
   private static final int MAX_OVERWRITE_ATTEMPTS = 100;
 
   private final Skerry client;
+  private final CopiedRepositories repositories;
   private final FileSystem files;
   private Optional<UserAccount> caller = Optional.empty();
   private final Accounts users;
@@ -86,6 +88,7 @@ public final class ClusterStore implements Store {
   public ClusterStore(Skerry client, FileSystem files) {
     this.client = client;
     this.files = files;
+    this.repositories = new CopiedRepositories(files, () -> caller().uid());
     users =
         new ClusterAccounts(() ->
             client.cluster().users().stream()
@@ -341,6 +344,22 @@ public final class ClusterStore implements Store {
   @Override
   public boolean owns(Entry entry) throws IOException {
     return entry.uid() == caller().uid();
+  }
+
+  @Override
+  public void screenCopy(Entry source, Location target) throws IOException {
+    if (!repositories.admits(((ClusterEntry) source).status(), target.path())) {
+      throw new FileSystemException(
+          source.path(),
+          null,
+          "not copied, because another user wrote it and it could make Git or Mercurial run"
+              + " commands as you; check it, and then use skerry cp --trust-repositories");
+    }
+  }
+
+  @Override
+  public boolean admitsClone(Entry source, Location target) throws IOException {
+    return repositories.admitsTree(((ClusterEntry) source).status(), target.path());
   }
 
   @Override

@@ -71,6 +71,17 @@ public interface Store {
   /// @throws IOException if the entry must not be stored
   default void screen(Location target, Download entry) throws IOException {}
 
+  /// Refuses to copy an entry within this store if that would make another user's commands the
+  /// caller's own.
+  ///
+  /// @throws IOException if the entry must not be copied
+  default void screenCopy(Entry source, Location target) throws IOException {}
+
+  /// Returns whether [#screenCopy] is known to accept a whole tree.
+  default boolean admitsClone(Entry source, Location target) throws IOException {
+    return true;
+  }
+
   /// Returns whether nobody but the caller can have written an entry of this store.
   default boolean isOwnWork(Entry entry) throws IOException {
     return true;
