@@ -21,6 +21,7 @@ import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Endpoint;
@@ -118,7 +119,7 @@ class ClusterEndpointTest extends EndpointContract {
   @Override
   protected Endpoint newEndpoint() throws IOException {
     ClusterEndpoint created = new ClusterEndpoint(alice, parent + "//./root/");
-    created.createRoot(0777);
+    created.createRoot(0777, /* isPrivate= */ false);
     return created;
   }
 
@@ -236,9 +237,9 @@ class ClusterEndpointTest extends EndpointContract {
     alice.files().createDirectory(root + "/dir", DIRECTORY.mode());
     alice.files().create(root + "/file", CreateOptions.defaults().withMode(FILE.mode())).close();
     mkdir("d");
-    assertEquals(write("small", OLD), endpoint.stat("small").withAccessKey(""));
+    assertEquals(write("small", OLD), endpoint.stat("small").withAccess("", false));
     try (Sink sink = endpoint.create("large", Entry.ABSENT, FILE, "tag")) {
-      assertEquals(sink.commit().entry(), endpoint.stat("large").withAccessKey(""));
+      assertEquals(sink.commit().entry(), endpoint.stat("large").withAccess("", false));
     }
     assertEquals(permissions("dir"), permissions("d"));
     assertEquals(permissions("file"), permissions("small"));
@@ -271,6 +272,23 @@ class ClusterEndpointTest extends EndpointContract {
     assertEquals("alice", files.stat(root + "/f").owner());
     Entry readOnly = write("g", OLD);
     assertFails("Permission denied", () -> apply(asBob, "g", readOnly, content(NEW, 0666)));
+  }
+
+  @Test
+  void modeFromAUmaskStaysSharedThroughEveryChange() throws IOException {
+    files.shares().add(root, "user:bob", NamespaceRole.WRITER, _ -> {});
+    int umasked = Attributes.FROM_UMASK;
+    apply("d", new Operation.MakeDirectory(Attributes.NONE.withMode(0700 | umasked)));
+    for (int mode : List.of(0600, 0600, 0400, 0400, 0700)) {
+      assertTrue(apply("d/f", content(NEW, mode | umasked)).matches(endpoint.stat("d/f")));
+      assertArrayEquals(NEW, read(asBob, "d/f"));
+    }
+    apply("d/f", new Operation.SetAttributes(FILE.withMode(0600 | umasked)));
+    apply("d/f", new Operation.Duplicate("d/g"));
+    assertArrayEquals(NEW, read(asBob, "d/g"));
+
+    apply("d/f", new Operation.SetAttributes(FILE.withMode(0600)));
+    assertEquals(Entry.HIDDEN, asBob.list("d").get("f"));
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -157,7 +156,7 @@ class ClusterSyncTest {
         var reader = new SyncedFolder(folder, ObservedClient.of(bob, change), root)) {
       SyncReport report = reader.attempt(SyncListener.NONE);
 
-      assertEquals(List.of("revoked"), report.problems().stream().map(Problem::path).toList());
+      assertEquals(List.of(), report.problems());
       assertEquals(2, Files.size(reader.file("edited")));
       assertEquals(1, Files.size(reader.file("untouched")));
       assertFalse(Files.exists(reader.file("deleted")) || Files.exists(reader.file("revoked")));
@@ -202,7 +201,7 @@ class ClusterSyncTest {
     try (Skerry bob = cluster.connect("bob");
         var reader = new SyncedFolder(folder, bob, root)) {
       reader.sync();
-      alice.files().setMode(root + "/d", 0700);
+      alice.files().setMode(root + "/d", 0710);
       Contents.write(alice.files(), root + "/d/g", new byte[1]);
       assertFalse(reader.attempt(SyncListener.NONE).isComplete());
       assertTrue(Files.exists(reader.file("d/f")));

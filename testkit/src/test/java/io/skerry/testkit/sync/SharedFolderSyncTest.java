@@ -3,6 +3,7 @@ package io.skerry.testkit.sync;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.Direction;
 import io.skerry.sync.Scan;
@@ -23,6 +25,7 @@ import io.skerry.sync.folder.FolderSync;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -37,6 +40,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +128,16 @@ class SharedFolderSyncTest {
       return Files.readString(folder.resolve(path));
     }
 
+    List<String> paths() throws IOException {
+      try (Stream<Path> all = Files.walk(folder)) {
+        return all.skip(1)
+            .map(it -> folder.relativize(it).toString())
+            .filter(it -> !it.startsWith("."))
+            .sorted()
+            .toList();
+      }
+    }
+
     void assertWarned(String path) {
       assertTrue(notices.stream().anyMatch(it -> it.startsWith(path + ": ")), notices.toString());
     }
@@ -152,9 +167,14 @@ class SharedFolderSyncTest {
         new AclEntry(AclEntry.Tag.OTHER, "", others));
   }
 
-  private void share(String path, int bob, int others) throws IOException {
+  private void setDefaultAcl(String path, int bob, int others) throws IOException {
     files.attributes().setAcl(path, acl(bob, others));
     files.attributes().setDefaultAcl(path, acl(bob, others));
+  }
+
+  private void share() throws IOException {
+    files.setMode(root, 0750);
+    files.shares().add(root, "user:bob", NamespaceRole.WRITER, _ -> {});
   }
 
   private int clusterMode(String path) throws IOException {
@@ -194,51 +214,114 @@ class SharedFolderSyncTest {
   }
 
   @Test
-  void membersEditEachOthersFilesWhateverTheirLocalModes() throws IOException {
-    share(root, 7, 0);
+  void membersEditEachOthersFilesAlthoughTheyCannotChmodThem() throws IOException {
+    share();
     alice.chmod("", 0700);
-    alice.mkdir("sub", 0700);
-    alice.save("sub/private", "alice", 0600);
+    alice.mkdir("sub", 0755);
     alice.save("doc", "alice", 0644);
     alice.save("large", "x".repeat(300_000), 0644);
     alice.save("tool", "alice", 0755);
-    alice.sync();
-    assertEquals(0, alice.sync());
+    converge();
     assertFalse(alice.notices.toString().contains("chmod"), alice.notices.toString());
-    alice.assertWarned("sub");
-    bob.sync();
-    assertEquals(
-        List.of(0700, 0600, 0700), List.of(bob.mode("sub"), bob.mode("doc"), bob.mode("tool")));
 
-    bob.save("sub/new", "bob", 0600);
-    bob.save("doc", "bob", 0644);
+    bob.save("sub/new", "bob", 0644);
+    bob.save("doc", "bob", 0664);
     bob.save("large", "y".repeat(300_000), 0600);
-    bob.move("sub/private", "renamed");
-    bob.chmod("tool", 0600);
-    bob.chmod("sub", 0755);
+    bob.chmod("tool", 0750);
     Files.setLastModifiedTime(bob.folder.resolve("tool"), FileTime.fromMillis(1000));
     converge();
-    assertEquals("bob", alice.read("doc"));
-    assertEquals(0644, alice.mode("doc"));
-
-    alice.save("doc", "again", 0600);
-    alice.save("sub/new", "again", 0644);
-    alice.chmod("renamed", 0700);
-    alice.chmod("sub", 0500);
+    assertEquals(
+        List.of("bob", "y".repeat(300_000)), List.of(alice.read("doc"), alice.read("large")));
+    alice.save("sub/new", "again", 0600);
     converge();
     assertEquals("again", bob.read("sub/new"));
-    assertEquals(List.of(0644, 0700), List.of(bob.mode("doc"), bob.mode("renamed")));
-    List<Integer> modes = new ArrayList<>();
-    for (String path : List.of("doc", "large", "sub/new", "sub", "tool", "renamed")) {
-      modes.add(clusterMode(path));
+    assertEquals(
+        List.of(0644, 0644, 0755),
+        List.of(clusterMode("doc"), bob.mode("large"), clusterMode("tool")));
+
+    bob.chmod("doc", 0600);
+    String message = bob.attempt().problems().getFirst().message();
+    assertTrue(message.startsWith("only the owner, alice"), message);
+  }
+
+  @Test
+  void privateEntriesComeAndGoWithoutDisturbingAMember() throws IOException {
+    share();
+    alice.mkdir("d", 0755);
+    alice.mkdir("vault", 0700);
+    List<String> open = List.of("plan", "excluded", "a", "b", "c");
+    for (String name : open) {
+      alice.save(name, name, 0644);
     }
-    assertEquals(List.of(0660, 0660, 0660, 0770, 0770, 0770), modes);
-    alice.chmod("sub", 0700);
+    alice.save("d/open", "open", 0644);
+    alice.save("d/key", "key", 0600);
+    alice.save("vault/pay", "pay", 0644);
+    alice.sync();
+    assertHiddenFromBob("d/key");
+    assertHiddenFromBob("vault/pay");
+    converge();
+    assertEquals(List.of("a", "b", "c", "d", "d/open", "excluded", "plan"), bob.paths());
+
+    alice.chmod("plan", 0600);
+    alice.chmod("d", 0700);
+    alice.chmod("vault", 0755);
+    denyBob("excluded");
+    alice.sync();
+    converge();
+    assertEquals(List.of("a", "b", "c", "vault", "vault/pay"), bob.paths());
+    alice.chmod("plan", 0644);
+    alice.chmod("d", 0755);
+    alice.save("excluded", "saved", 0644);
+    alice.move("excluded", "renamed");
+    alice.sync();
+    converge();
+    assertEquals(List.of("a", "b", "c", "d", "d/open", "plan", "vault", "vault/pay"), bob.paths());
+    assertEquals(List.of(), bob.notices);
+
+    Files.delete(bob.folder.resolve("d/open"));
+    Files.delete(bob.folder.resolve("d"));
+    bob.save("plan", "bob", 0644);
+    alice.chmod("plan", 0600);
+    alice.sync();
+    converge();
+    assertEquals(List.of("key", "plan"), List.of(alice.read("d/key"), alice.read("plan")));
+    try (FolderSync sync = bob.open()) {
+      String copy = sync.conflicts().getFirst().copy().orElseThrow();
+      assertEquals("bob", bob.read(copy));
+      assertTrue(files.stat(root + "/" + copy).isPrivate());
+    }
+  }
+
+  /// Shares and links belong to the inode.
+  @Test
+  void saveKeepsTheInodeAndAnotherFileDoesNot() throws IOException {
+    alice.save("other", "other", 0644);
+    alice.save("offer", "offer", 0644);
+    alice.sync();
+    files.setMode(root, 0711);
+    files.setMode(root + "/offer", 0640);
+    files.shares().add(root + "/offer", "user:bob", NamespaceRole.READER, _ -> {});
+    alice.sync();
+    long inode = files.stat(root + "/offer").inode();
+
+    alice.save("offer", "second", 0600);
+    alice.sync();
+    alice.save("offer.tmp", "third", 0644);
+    alice.sync();
+    alice.move("offer.tmp", "offer");
+    alice.sync();
+    assertEquals(
+        List.of(inode, 0640), List.of(files.stat(root + "/offer").inode(), clusterMode("offer")));
+    assertEquals("third", new String(Contents.read(bob.client.files(), root + "/offer"), UTF_8));
+
+    alice.move("other", "offer");
+    alice.sync();
+    assertNotEquals(inode, files.stat(root + "/offer").inode());
   }
 
   @Test
   void maskIsNeitherALocalGrantNorExecutableAndAChmodInTheClusterStays() throws IOException {
-    share(root, 7, 5);
+    setDefaultAcl(root, 7, 5);
     alice.save("doc", "alice", 0644);
     alice.sync();
     files.setMode(root + "/doc", 0674);
@@ -254,7 +337,7 @@ class SharedFolderSyncTest {
 
   @Test
   void memberResolvesAConflictAndBothCanEditTheCopy() throws IOException {
-    share(root, 7, 0);
+    setDefaultAcl(root, 7, 0);
     alice.save("doc", "base", 0644);
     converge();
     alice.save("doc", "alice", 0644);
@@ -278,7 +361,7 @@ class SharedFolderSyncTest {
     alice.mkdir("drafts", 0755);
     alice.save("drafts/doc", "alice", 0644);
     alice.sync();
-    share(root + "/team", 7, 0);
+    setDefaultAcl(root + "/team", 7, 0);
     alice.move("drafts", "team/drafts");
     alice.sync();
     bob.sync();
@@ -290,7 +373,7 @@ class SharedFolderSyncTest {
 
   @Test
   void readOnlyMembersEditIsReportedAndKept() throws IOException {
-    share(root, 5, 0);
+    setDefaultAcl(root, 5, 0);
     alice.save("doc", "base", 0644);
     converge();
     bob.chmod("doc", 0700);
@@ -356,16 +439,18 @@ class SharedFolderSyncTest {
   }
 
   private void assertOnlyWithheld(String paths) {
-    assertEquals(1, alice.notices.size(), alice.notices.toString());
-    assertTrue(
-        alice.notices.getFirst().startsWith(paths + ": uploaded for you only"),
-        alice.notices.toString());
+    assertEquals(
+        paths,
+        alice.notices.stream()
+            .map(it -> it.replaceFirst(": is private in the cluster.*", ""))
+            .sorted()
+            .collect(Collectors.joining(", ")));
     alice.notices.clear();
   }
 
   @Test
   void memberGainsNothingByDeletingOrReplacingWithheldEntries() throws IOException {
-    share(root, 7, 0);
+    share();
     alice.mkdir("priv", 0755);
     List<String> names = List.of("a", "b", "c", "open", "priv/s");
     for (String name : names) {
@@ -402,7 +487,7 @@ class SharedFolderSyncTest {
       assertHiddenFromBob(path);
     }
     assertOnlyWithheld(String.join(", ", hidden.stream().sorted().toList()));
-    assertEquals(0660, clusterMode("open"));
+    assertEquals(0644, clusterMode("open"));
 
     try (FolderSync sync = alice.open()) {
       sync.resolve("a", Conflict.Choice.LOCAL);
@@ -413,14 +498,14 @@ class SharedFolderSyncTest {
     for (String path : List.of("a", "b", "priv/later")) {
       assertHiddenFromBob(path);
     }
-    assertOnlyWithheld("a, priv/later");
+    assertOnlyWithheld("priv/later");
     assertEquals(0, alice.sync());
   }
 
   /// Unlike above, a pass removes the local entries before they are replaced.
   @Test
   void restrictionOutlastsThePassThatRemovesItsEntry() throws IOException {
-    share(root, 7, 0);
+    share();
     alice.mkdir("parent", 0755);
     List<String> names = List.of("deleted", "moved", "own", "parent/nested", "saved");
     for (String name : names) {
@@ -451,12 +536,12 @@ class SharedFolderSyncTest {
     for (String name : List.of("deleted", "moved", "parent/nested", "saved")) {
       assertHiddenFromBob(name);
     }
-    assertEquals(0660, clusterMode("own"));
+    assertEquals(0644, clusterMode("own"));
   }
 
   @Test
   void resetDoesNotPublishWithheldFiles() throws IOException {
-    share(root, 7, 0);
+    share();
     alice.save("private", "secret", 0644);
     alice.sync();
     files.setMode(root + "/private", 0600);
@@ -470,7 +555,7 @@ class SharedFolderSyncTest {
 
   @Test
   void withheldContentEntersNoReplacementWhateverThePolicy() throws IOException {
-    share(root, 7, 0);
+    setDefaultAcl(root, 7, 0);
     alice.conflicts = List.of("local", "merged=merge");
     String large = "x".repeat(300_000);
     alice.save("merged", "", 0644);
@@ -503,7 +588,7 @@ class SharedFolderSyncTest {
 
   @Test
   void restoredFilesAreSharedUnlessTheyWereWithheld() throws IOException {
-    share(root, 7, 0);
+    setDefaultAcl(root, 7, 0);
     alice.mkdir("d", 0755);
     List<String> names = List.of("f1", "f2", "reopened", "plain", "d/s");
     for (String name : names) {
@@ -528,7 +613,7 @@ class SharedFolderSyncTest {
     try (FolderSync sync = alice.open()) {
       assertEquals(List.of(), sync.restoreDeletions().problems());
     }
-    assertOnlyWithheld("d, f1, f2");
+    assertOnlyWithheld("f1"); // The others are owner-only on the device.
     for (String name : List.of("f1", "f2", "d/s")) {
       assertHiddenFromBob(name);
     }
@@ -536,7 +621,7 @@ class SharedFolderSyncTest {
       bob.client.files().open(root + "/" + name).close();
     }
 
-    share(root + "/d", 7, 0);
+    setDefaultAcl(root + "/d", 7, 0);
     alice.save("d/new", "shared", 0644);
     alice.sync();
     bob.client.files().open(root + "/d/new").close();
@@ -551,7 +636,7 @@ class SharedFolderSyncTest {
     alice.mkdir("private/sub", 0755);
     alice.save("private/diary", "secret", 0644);
     alice.sync();
-    alice.assertWarned("private");
+
     alice.save("private/sub/later", "secret", 0644);
     alice.save("private/diary", "edited", 0664);
     alice.sync();
@@ -601,7 +686,7 @@ class SharedFolderSyncTest {
 
   @Test
   void directoryIsReplacedByAFileInBothDirections() throws IOException {
-    share(root, 7, 0);
+    share();
     alice.mkdir("d", 0755);
     alice.sync();
     bob.sync();
@@ -614,16 +699,16 @@ class SharedFolderSyncTest {
 
   @Test
   void replicaWritesFilesThatMembersCanEdit(@TempDir Path store) throws Exception {
-    share(root, 7, 0);
+    share();
     try (OfflineReplica replica =
         OfflineReplica.open(
-            store.resolve("replica"), bob.client, root, OfflineReplica.generateKey())) {
+            store.resolve("replica"), bob.client, root + "/app", OfflineReplica.generateKey())) {
       replica.write("doc", new byte[1]);
       replica.awaitSynced(Duration.ofMinutes(1));
     }
     alice.sync();
-    alice.save("doc", "alice", 0644);
-    alice.sync();
-    assertEquals(0660, clusterMode("doc"));
+    alice.save("app/doc", "alice", 0644);
+    converge();
+    assertEquals("alice", bob.read("app/doc"));
   }
 }

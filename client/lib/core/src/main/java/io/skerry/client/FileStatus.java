@@ -32,6 +32,8 @@ import java.util.Optional;
 /// @param isPrivate whether the owner deliberately gave the owning group and others no permission.
 ///   Shares and links of the directories above do not apply to a private entry, and its copies must
 ///   be private too. An owner-only mode that a umask caused does not count
+/// @param fromUmask whether a umask made the entry owner-only. Inside a share, `mode` then shows
+///   read permission for the group
 /// @param hasShares whether the entry itself is shared, as opposed to a directory above it
 /// @param sharing for mirror links; empty for other users than administrators, and instead of
 ///   [EntrySharing#NONE]. A namespace's root has it if the cluster's format level can store it
@@ -57,6 +59,7 @@ public record FileStatus(
     boolean hasXattrs,
     long holeBytes,
     long aclId,
+    boolean fromUmask,
     boolean isPrivate,
     boolean hasShares,
     Optional<EntrySharing> sharing) {
@@ -105,6 +108,7 @@ public record FileStatus(
         hasXattrs,
         holeBytes,
         aclId,
+        false,
         (mode & 077) == 0,
         false,
         Optional.empty());

@@ -311,7 +311,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       } else if (settings.direction() == Direction.DOWN) {
         throw new NoSuchFileException(settings.path());
       } else if (writable) {
-        cluster().createRoot(LocalRoot.mode(folder));
+        cluster().createRoot(LocalRoot.mode(folder), LocalRoot.isPrivate(folder));
       }
     }
     if (writable && !binding.equals(Optional.of(current))) {
@@ -345,16 +345,18 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   ///
   /// @param firstUse whether a folder that the user has created is being bound
   private void warnIfOnlyLocallyPrivate(boolean firstUse) throws IOException {
-    if (client == null
-        || settings.direction() == Direction.DOWN
-        || (LocalRoot.mode(folder) & SEARCH_BY_OTHERS) != 0) {
+    if (client == null || settings.direction() == Direction.DOWN || !LocalRoot.isPrivate(folder)) {
       return;
     }
     FileStatus root = client.files().stat(settings.path(), LinkPolicy.FOLLOW);
-    if ((root.mode() & SEARCH_BY_OTHERS) == 0) {
+    boolean shared = !root.isPrivate() && cluster().isShared("");
+    if (!shared && (root.mode() & SEARCH_BY_OTHERS) == 0) {
       return;
     }
-    if (!root.hasAcl() && (root.mode() & WRITE_BY_OTHERS) == 0 && cluster().isOwner(root)) {
+    if (!shared
+        && !root.hasAcl()
+        && (root.mode() & WRITE_BY_OTHERS) == 0
+        && cluster().isOwner(root)) {
       listener.notice(
           "%s is private, but %s is not; to restrict it, run: %s"
               .formatted(

@@ -1,9 +1,13 @@
 package io.skerry.sync.folder;
 
 import io.skerry.client.FileStatus;
+import io.skerry.client.Umask;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.proto.files.PrivateFiles;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.plan.Permissions;
 import io.skerry.transfer.disk.FileStat;
 import io.skerry.transfer.disk.PortableFiles;
 import java.io.IOException;
@@ -36,6 +40,12 @@ final class LocalRoot {
   static int mode(Path folder) throws IOException {
     int stored = PortableFiles.hasModes(folder) ? 0777 : FileStat.usualMode(/* directory= */ true);
     return (FileStat.read(folder).mode() & stored) | 0700;
+  }
+
+  /// Returns whether a folder is owner-only for another reason than the umask.
+  static boolean isPrivate(Path folder) throws IOException {
+    return Permissions.isDeliberate(
+        Entry.directory(0, Attributes.NONE.withMode(mode(folder))), Umask.ofProcess());
   }
 
   /// Creates `folder` and its parents, granting others no more than `source` does.

@@ -100,7 +100,7 @@ public final class OfflineReplica implements Closeable {
   /// @param directory holds the encrypted data; on first use it must be empty or missing
   /// @param client must stay open until the replica is closed. The replica synchronizes only with
   ///   the cluster that it reaches first.
-  /// @param path `/NAMESPACE/PATH`; created with mode 0700 if it is missing at the first contact
+  /// @param path `/NAMESPACE/PATH`; created as with umask 077 if it is missing at the first contact
   /// @param key 32 random bytes, as from [#generateKey]; the array is not retained
   /// @throws WrongKeyException if the replica has another key
   /// @throws ReplicaDamagedException if the store is missing, corrupt or has been tampered with

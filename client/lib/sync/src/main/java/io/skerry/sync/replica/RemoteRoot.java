@@ -33,7 +33,7 @@ record RemoteRoot(
         cluster::clusterId,
         () -> {
           if (!cluster.exists()) {
-            cluster.createRoot(0700);
+            cluster.createRoot(0700, /* isPrivate= */ false);
           }
         },
         client::renewCertificateIfDue);

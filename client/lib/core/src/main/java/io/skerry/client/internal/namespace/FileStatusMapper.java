@@ -40,6 +40,7 @@ public final class FileStatusMapper {
         !attributes.getNoExtendedAttributes(),
         attributes.getHoleBytes(),
         attributes.getAclId(),
+        attributes.getFromUmask(),
         attributes.getPrivateWithAcl()
             || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()),
         attributes.getHasShares(),

@@ -4,6 +4,7 @@ import io.skerry.client.DataRun;
 import io.skerry.client.FileStatus;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Modes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,10 +53,10 @@ record ChunkSharing(ClusterTree tree, String path, Optional<FileStatus> replaced
   boolean addsNoReader(String basisPath, FileStatus basis) throws IOException {
     int owner = replaced.map(FileStatus::uid).orElse(tree.user().uid());
     boolean own = owner == tree.user().uid();
-    if (basisPath.equals(path) || (own && (mode & OTHERS_READ) == 0)) {
+    if (basisPath.equals(path) || (own && Modes.isPrivate(mode))) {
       return true;
     }
-    if (basis.hasAcl() || !isAsReachable(basisPath)) {
+    if (basis.hasAcl() || basis.isPrivate() || !isAsReachable(basisPath) || tree.isShared(path)) {
       return false;
     }
     if ((basis.mode() & OTHERS_READ) == OTHERS_READ) {

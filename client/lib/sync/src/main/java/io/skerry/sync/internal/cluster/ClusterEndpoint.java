@@ -153,7 +153,7 @@ public final class ClusterEndpoint implements Endpoint {
         && moved.isPresent()
         && !exists()
         && handovers.lacksRoot(moved.get().snapshot())) {
-      createRoot(Modes.OWNER);
+      createRoot(Modes.OWNER, /* isPrivate= */ true);
     }
     return moved.isPresent();
   }
@@ -192,9 +192,15 @@ public final class ClusterEndpoint implements Endpoint {
   ///
   /// @param mode permission bits, unless a default ACL applies; the owner always gets all
   ///   permissions
-  public void createRoot(int mode) throws IOException {
+  /// @param isPrivate whether shares above the root must not apply to it
+  public void createRoot(int mode, boolean isPrivate) throws IOException {
     try {
-      files.createDirectories(root, ClusterTree.PERMISSIONS, ~mode & Modes.SHARED);
+      int parent = root.lastIndexOf('/');
+      if (isPrivate && parent > 0) {
+        files.createDirectories(root.substring(0, parent), ClusterTree.PERMISSIONS, Modes.SHARED);
+      }
+      files.createDirectories(
+          root, isPrivate ? Modes.OWNER : ClusterTree.PERMISSIONS, ~mode & Modes.SHARED);
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
@@ -384,7 +390,7 @@ public final class ClusterEndpoint implements Endpoint {
         status ->
             entries.put(
                 status.name(), tree.observe(TreePath.child(directory, status.name()), status)));
-    entries.values().removeIf(Entry::isAbsent);
+    entries.values().removeIf(Entry.ABSENT::equals);
     return entries;
   }
 
@@ -452,6 +458,11 @@ public final class ClusterEndpoint implements Endpoint {
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
     }
+  }
+
+  @Override
+  public boolean isShared(String path) throws IOException {
+    return !readsAsEmpty() && tree().isShared(path);
   }
 
   @Override

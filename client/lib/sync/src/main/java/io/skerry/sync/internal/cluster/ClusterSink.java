@@ -14,6 +14,7 @@ import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PieceIndex;
 import io.skerry.sync.internal.endpoint.Sink;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes a staged file, which becomes a new file or the content of an existing one.
 final class ClusterSink implements Sink {
   private static final int OTHERS_READ = 044;
+  private static final int OWNER_WRITE = 0200;
 
   /// On a slow link, the staged file's own checkpoints are minutes apart.
   private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -178,27 +180,37 @@ final class ClusterSink implements Sink {
   /// Only the owner can set the mode and time. Another user's content is written without them,
   /// unless that would show it to users from whom the new mode hides it.
   private Entry replace(FileStatus old) throws IOException {
-    int mode = attributes.mode() & ClusterTree.PERMISSIONS;
+    int before = ClusterTree.mode(old);
+    int mode = attributes.mode() | (before & Attributes.ACL);
     long mtime = attributes.mtime();
+    Optional<Instant> time = ClusterTree.mtime(attributes);
+    boolean fromUmask = (mode & Attributes.FROM_UMASK) != 0;
     FileStatus status;
     try {
-      status = staged.replace(old, ClusterTree.mtime(attributes), OptionalInt.of(mode));
+      // Setting a mode makes it deliberate, but lets the owner replace a read-only file.
+      if ((ClusterTree.isSameMode(before, mode) && (before & OWNER_WRITE) != 0)
+          || (fromUmask && old.hasAcl())) {
+        status = staged.replace(old, time);
+        mode = before;
+      } else if (fromUmask) {
+        status = staged.replace(old, ClusterTree.fromUmask(mode).withTimes(Optional.empty(), time));
+        mode = ClusterTree.mode(status);
+      } else {
+        status = staged.replace(old, time, OptionalInt.of(mode & ClusterTree.PERMISSIONS));
+      }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      if ((old.mode() & ~mode & OTHERS_READ) != 0) {
+      if (tree.needsOwner(path, before, mode, OTHERS_READ)) {
         throw ClusterErrors.notOwner(old, e);
       }
       status = staged.replace(old);
-      mode = old.mode() & ClusterTree.PERMISSIONS;
+      mode = before;
       mtime = ClusterTree.mtime(status);
     }
     return Entry.file(
-        status.inode(),
-        status.version(),
-        position(),
-        new Attributes(mode | (ClusterTree.mode(old) & Attributes.ACL), mtime, ""));
+        status.inode(), status.version(), position(), new Attributes(mode, mtime, ""));
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Modes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -55,6 +56,7 @@ record ClusterTree(
   private static final int MAX_LINKS = 1_000;
 
   private static final int OBSERVE_ATTEMPTS = 3;
+  private static final int READ = 4;
 
   String absolute(String path) {
     return path.isEmpty() ? root : root + '/' + path;
@@ -151,7 +153,51 @@ record ClusterTree(
 
   /// Returns whether [#observe] sends requests.
   boolean needsRequests(FileStatus status) {
-    return isExact() && (status.hasAcl() || status.hasXattrs());
+    return isExact() ? status.hasAcl() || status.hasXattrs() : mayBeHidden(status);
+  }
+
+  private boolean mayBeHidden(FileStatus status) {
+    return status.uid() != user.uid()
+        && (status.isRegular() || status.isDirectory())
+        && (status.isPrivate() || status.hasAcl());
+  }
+
+  /// Returns whether the owner withholds an entry from the user. Only the server knows all the
+  /// shares and groups that could admit the user.
+  private boolean isHidden(String path, FileStatus status) throws IOException {
+    String key = accessKey(status) + ":" + status.mode();
+    if (isExact || !mayBeHidden(status) || seen.isReadable(key)) {
+      return false;
+    }
+    try {
+      files.access(resolve(path), READ);
+      if (status.isRegular() && status.hasAcl()) {
+        seen.addReadable(key);
+      }
+      return false;
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  /// See [io.skerry.sync.internal.endpoint.Endpoint#isShared].
+  boolean isShared(String path) throws IOException {
+    try {
+      return files.shares().isShared(absolute(path))
+          || files.shares().links(root).stream()
+              .anyMatch(it -> (absolute(path) + '/').startsWith(it.path() + '/'));
+    } catch (SkerryException e) {
+      if (ClusterErrors.isMissing(e) && !path.isEmpty()) {
+        return isShared(TreePath.parent(path));
+      }
+      if (e.errorCode() == ErrorCode.PERMISSION_DENIED || e.errorCode() == ErrorCode.ROLE_REFUSED) {
+        return false; // The credential may not list links.
+      }
+      throw ClusterErrors.ofEntry(e);
+    }
   }
 
   /// Returns and remembers the entry for a status, or a later one if that is outdated.
@@ -159,13 +205,16 @@ record ClusterTree(
     for (int attempt = 0; attempt < OBSERVE_ATTEMPTS; attempt++) {
       try {
         FileStatus status = attempt == 0 ? first : files.stat(resolve(path));
+        if (isHidden(path, status)) {
+          return Entry.HIDDEN;
+        }
         Entry entry = describe(status);
         if (entry.isDirectory()) {
           rememberDirectory(path, entry.id());
         } else if (isExact() && entry.isPresent() && status.links() == 1) {
           seen.addFile(path, status, entry);
         }
-        return isExact ? entry : entry.withAccessKey(accessKey(status));
+        return isExact ? entry : entry.withAccess(accessKey(status), status.uid() != user.uid());
       } catch (SkerryException e) {
         if (ClusterErrors.isMissing(e)) {
           return Entry.ABSENT;
@@ -202,9 +251,39 @@ record ClusterTree(
             PosixMetadata.read(files, status, path).toCommon(accounts, status).encode()));
   }
 
-  /// Returns the permission bits, marked if the entry has an ACL.
+  /// Returns the permission bits, with the flags of [Attributes].
   static int mode(FileStatus status) {
-    return (status.mode() & PERMISSIONS) | (status.hasAcl() ? Attributes.ACL : 0);
+    return (status.mode() & PERMISSIONS)
+        | (status.hasAcl() ? Attributes.ACL : 0)
+        | umaskFlag(status);
+  }
+
+  private static int umaskFlag(FileStatus status) {
+    return status.fromUmask() ? Attributes.FROM_UMASK : 0;
+  }
+
+  /// Returns the bits to store for a mode, without its flags.
+  static int stored(int mode) {
+    return mode & ((mode & Attributes.FROM_UMASK) != 0 ? 07700 : 07777);
+  }
+
+  /// Returns whether two modes have the same effect.
+  static boolean isSameMode(int first, int second) {
+    return stored(first) == stored(second) && ((first ^ second) & Attributes.FROM_UMASK) == 0;
+  }
+
+  /// Returns the attributes that give an entry without an ACL a mode that a umask has caused.
+  static EntryAttributes fromUmask(int mode) {
+    return EntryAttributes.ofMode(stored(mode)).withFromUmask(true);
+  }
+
+  /// Returns whether a change of mode that only the owner may make must not be skipped. In a share,
+  /// only privacy affects the members.
+  ///
+  /// @param bits the permissions whose removal matters
+  boolean needsOwner(String path, int before, int wanted, int bits) throws IOException {
+    return (Modes.isPrivate(wanted) && !Modes.isPrivate(before))
+        || ((before & ~wanted & bits) != 0 && !isShared(path));
   }
 
   /// See [io.skerry.sync.internal.endpoint.Endpoint#permissions]. The group is given as its ID, and
@@ -232,7 +311,7 @@ record ClusterTree(
             PosixMetadata.beyondMode(acls.access()),
             acls.defaults(),
             Map.of());
-    return new Attributes(status.mode(), 0, metadata.encode());
+    return new Attributes(status.mode() | umaskFlag(status), 0, metadata.encode());
   }
 
   /// Returns the entry with only its permission bits and modification time.
@@ -272,17 +351,23 @@ record ClusterTree(
     if (isExact()) {
       return accounts.fromCommon(attributes.metadata().toEntryAttributes(attributes.mode()));
     }
-    return attributes.hasOwner()
-        ? forCopy(attributes.mode(), attributes.metadata())
-        : EntryAttributes.ofMode(attributes.mode() & PERMISSIONS).inheriting();
+    int mode = stored(attributes.mode());
+    boolean fromUmask = (attributes.mode() & Attributes.FROM_UMASK) != 0;
+    if (!attributes.hasOwner() || attributes.metadata().group().isEmpty()) {
+      return EntryAttributes.ofMode(mode & PERMISSIONS).inheriting().withFromUmask(fromUmask);
+    }
+    // A copy that loses its group's permissions does not become private by that.
+    boolean groupless =
+        attributes.metadata().acl().stream()
+            .anyMatch(it -> it.tag() == AclEntry.Tag.OWNING_GROUP && it.permissions() == 0);
+    return forCopy(mode, attributes.metadata())
+        .withFromUmask(fromUmask || (mode & (groupless ? 007 : Modes.SHARED)) != 0);
   }
 
   /// Returns the [#permissions] of an entry for a copy that the user will own. If the user is not
   /// in its group, the owning group and others get only the permissions that everyone had.
   private EntryAttributes forCopy(int mode, PosixMetadata original) {
-    if (original.group().isEmpty()) {
-      return EntryAttributes.ofMode(mode & EntryUpdate.OWNER);
-    }
+
     List<AclEntry> acl = new ArrayList<>(original.completeAcl(mode));
     String owner = original.owner();
     if (!acl.isEmpty() && !owner.isEmpty()) { // The owner of the original keeps access.
@@ -316,14 +401,15 @@ record ClusterTree(
 
   /// Returns the entry of a new file. The size and time in `status` may stem from a later write.
   Entry created(FileStatus status, long size, Attributes requested) {
+    int mode = mode(status);
+    if ((requested.mode() & Attributes.FROM_UMASK) == 0) {
+      mode &= requested.mode() | Attributes.ACL;
+    }
     return Entry.file(
         status.inode(),
         status.version(),
         size,
-        isExact()
-            ? requested
-            : new Attributes(
-                mode(status) & (requested.mode() | Attributes.ACL), requested.mtime(), ""));
+        isExact() ? requested : new Attributes(mode, requested.mtime(), ""));
   }
 
   /// Returns the outcome of a write. The layout is empty if it can no longer be read.

@@ -5,6 +5,7 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.StagedFile;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
@@ -95,11 +96,7 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
       }
     }
     EntryAttributes exact = status.isRegular() ? tree.forFile(wanted) : tree.forEntry(wanted);
-    Optional<SkerryException> failure =
-        tree.files().attributes().setAll(List.of(Map.entry(target, exact))).get(0);
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+    setAll(target, exact);
     return ClusterTree.entry(status).withAttributes(wanted);
   }
 
@@ -109,19 +106,40 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
     }
   }
 
+  private FileStatus setMode(FileStatus status, int mode) throws IOException {
+    int all = (status.mode() & ~ClusterTree.PERMISSIONS) | mode;
+    if ((mode & Attributes.FROM_UMASK) == 0) {
+      return tree.files().setMode(tree.ifUnchanged(status), ClusterTree.stored(all));
+    }
+    if (status.hasAcl()) {
+      return status; // Exact attributes would remove it.
+    }
+    setAll(tree.ifUnchanged(status), ClusterTree.fromUmask(all));
+    FileStatus now = tree.files().stat(tree.confine(PinnedPath.of(status)));
+    if (!ClusterTree.isSameMode(ClusterTree.mode(now), mode)) {
+      throw new StaleEntryException(path);
+    }
+    return now;
+  }
+
+  private void setAll(String target, EntryAttributes attributes) throws SkerryException {
+    Optional<SkerryException> failure =
+        tree.files().attributes().setAll(List.of(Map.entry(target, attributes))).get(0);
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
   /// Only the owner can change attributes. For other users, only a restriction of access is an
   /// error.
   private Entry setAttributes(FileStatus status, Attributes wanted) throws IOException {
-    int mode = (wanted.mode() & ClusterTree.PERMISSIONS) | (status.isDirectory() ? OWNER : 0);
+    int mode = wanted.mode() | (status.isDirectory() ? OWNER : 0);
     Attributes stored = expected.attributes();
     FileStatus current = status;
     try {
-      if (mode != (stored.mode() & ClusterTree.PERMISSIONS)) {
-        current =
-            tree.files()
-                .setMode(
-                    tree.ifUnchanged(status), (status.mode() & ~ClusterTree.PERMISSIONS) | mode);
-        stored = stored.withMode(mode | (stored.mode() & Attributes.ACL));
+      if (!ClusterTree.isSameMode(mode, stored.mode())) {
+        current = setMode(status, mode);
+        stored = stored.withMode(ClusterTree.mode(current));
       }
       if (status.isRegular()
           && wanted.mtime() != stored.mtime()
@@ -140,7 +158,7 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
       if (!refused && !overtaken) {
         throw e;
       }
-      if ((stored.mode() & ~mode & (status.isDirectory() ? 077 : 066)) != 0) {
+      if (tree.needsOwner(path, stored.mode(), mode, status.isDirectory() ? 077 : 066)) {
         throw ClusterErrors.notOwner(status, e);
       }
     }
@@ -151,7 +169,9 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
     Attributes same = SharingMerge.forCopy(expected.attributes());
     if (!tree.isExact()) {
       Attributes all = tree.permissions(path);
-      same = all.withMode(all.mode() & ClusterTree.PERMISSIONS).withMtime(same.mtime());
+      same =
+          all.withMode(all.mode() & (ClusterTree.PERMISSIONS | Attributes.FROM_UMASK))
+              .withMtime(same.mtime());
     }
     try (StagedFile copy = tree.files().stage(to, "", /* resume= */ false)) {
       appendAll(copy, status);

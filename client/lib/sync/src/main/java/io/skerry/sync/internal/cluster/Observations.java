@@ -15,6 +15,8 @@ final class Observations {
   private final Map<String, Observed> files = new LinkedHashMap<>();
   private final Map<String, Long> directories = new LinkedHashMap<>();
 
+  private final Map<String, Boolean> readable = new LinkedHashMap<>();
+
   private record Observed(FileStatus status, Entry entry) {}
 
   synchronized void addFile(String path, FileStatus status, Entry entry) {
@@ -30,6 +32,15 @@ final class Observations {
     return Optional.ofNullable(files.remove(path))
         .filter(seen -> seen.entry().matches(expected))
         .map(Observed::status);
+  }
+
+  /// Notes that the user could read a file with this owner, group, ACL and mode.
+  synchronized void addReadable(String permissions) {
+    put(readable, permissions, true, MAX_FILES);
+  }
+
+  synchronized boolean isReadable(String permissions) {
+    return readable.containsKey(permissions);
   }
 
   /// Returns the inode ID of a directory.

@@ -6,7 +6,8 @@ import java.util.Map;
 /// The synchronized attributes of an entry. An endpoint may store less than it is given, because
 /// changes are detected against what that endpoint last reported.
 ///
-/// @param mode permission bits, and possibly [#ACL] or [#NO_MODE]; 0 for a symbolic link
+/// @param mode permission bits, and possibly [#ACL], [#NO_MODE] or [#FROM_UMASK]; 0 for a symbolic
+///   link
 /// @param mtime modification time of a file in nanoseconds since 1970; 0 for other types. It is
 ///   copied, but never decides a conflict.
 /// @param extended an encoded [PosixMetadata]; empty if the endpoint does not carry owners
@@ -22,11 +23,14 @@ public record Attributes(int mode, long mtime, String extended) {
   /// and says nothing about an existing one. Endpoints ignore this flag in a change.
   public static final int NO_MODE = 1 << 17;
 
-  /// Returns a request for a new inode that only the user can access, whatever default ACL applies.
-  /// It does not take over an existing file's owner or ACL.
-  public Attributes asPrivate() {
+  /// Marks a mode that is owner-only in a cluster without making the entry private. Inside a share,
+  /// it is reported with read permission for the group, which a change with this flag does not set.
+  public static final int FROM_UMASK = 1 << 18;
+
+  /// Returns a request for a new inode, which does not take over an existing file's owner or links.
+  public Attributes asNewInode() {
     return new Attributes(
-        mode & 0700, mtime, new PosixMetadata("", "", List.of(), List.of(), Map.of()).encode());
+        mode, mtime, new PosixMetadata("", "", List.of(), List.of(), Map.of()).encode());
   }
 
   /// Returns whether the mode includes [#ACL].

@@ -126,6 +126,11 @@ public interface Endpoint extends Closeable {
     return false;
   }
 
+  /// Returns whether a share or a share link gives others access to a path.
+  default boolean isShared(String path) throws IOException {
+    return false;
+  }
+
   /// Returns the permission bits that the user's new files lack by default.
   default int umask() {
     return 022;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param digest a file's content digest, if the engine knows it. Endpoints report null.
 /// @param accessKey files of one endpoint with the same key have the same owner, group and ACL. It
 ///   is empty if unknown, and is neither stored nor part of [#matches].
+/// @param foreign whether another user owns the entry. It is neither stored nor part of [#matches].
 public record Entry(
     Type type,
     long id,
@@ -23,9 +24,15 @@ public record Entry(
     Attributes attributes,
     String detail,
     @Nullable Digest digest,
-    String accessKey) {
+    String accessKey,
+    boolean foreign) {
   /// No entry.
   public static final Entry ABSENT = new Entry(Type.ABSENT, 0, 0, 0, Attributes.NONE, "", null);
+
+  /// Another user's entry that is withheld from this user. It counts as absent, but its name is
+  /// taken.
+  public static final Entry HIDDEN =
+      new Entry(Type.ABSENT, Long.MIN_VALUE, 0, 0, Attributes.NONE, "", null);
 
   private static final long UNBOUND = Long.MIN_VALUE + 1;
 
@@ -61,7 +68,7 @@ public record Entry(
       Attributes attributes,
       String detail,
       @Nullable Digest digest) {
-    this(type, id, stamp, size, attributes, detail, digest, "");
+    this(type, id, stamp, size, attributes, detail, digest, "", false);
   }
 
   /// Returns a regular file.
@@ -99,6 +106,11 @@ public record Entry(
 
   public boolean isAbsent() {
     return type == Type.ABSENT;
+  }
+
+  /// Returns whether this is [#HIDDEN].
+  public boolean isHidden() {
+    return isAbsent() && id == HIDDEN.id;
   }
 
   /// Returns whether this is a file, a directory or a link.
@@ -139,12 +151,12 @@ public record Entry(
 
   /// Returns a copy with another digest.
   public Entry withDigest(@Nullable Digest newDigest) {
-    return new Entry(type, id, stamp, size, attributes, detail, newDigest);
+    return new Entry(type, id, stamp, size, attributes, detail, newDigest, "", foreign);
   }
 
-  /// Returns a copy with an access key.
-  public Entry withAccessKey(String key) {
-    return new Entry(type, id, stamp, size, attributes, detail, digest, key);
+  /// Returns a copy with an access key and an owner.
+  public Entry withAccess(String key, boolean isForeign) {
+    return new Entry(type, id, stamp, size, attributes, detail, digest, key, isForeign);
   }
 
   /// Returns a copy with other attributes.

@@ -37,8 +37,9 @@ final class ConflictResolver {
   private final SyncState state;
   private final PassTracker tracker;
   private final ContentHasher reader;
-  private final Restrictions restrictions;
-  private final AccessPolicy access;
+
+  private final Derivations derivations;
+  private final AccessResolver access;
   private final Map<String, String> reported;
   private final Map<String, String> decisions;
   private final Map<Conflict, Conflict.Choice> decidedCopies = new ConcurrentHashMap<>();
@@ -47,11 +48,11 @@ final class ConflictResolver {
       PairContext pair,
       PassTracker tracker,
       ContentHasher reader,
-      Restrictions restrictions,
-      AccessPolicy access)
+      Derivations derivations,
+      AccessResolver access)
       throws IOException {
     this.access = access;
-    this.restrictions = restrictions;
+    this.derivations = derivations;
     this.pair = pair;
     this.state = pair.state();
     this.tracker = tracker;
@@ -129,7 +130,7 @@ final class ConflictResolver {
       return Optional.empty();
     }
     // A file stays in place, so that the winner takes over its owner, ACL and history.
-    boolean inPlace = loser.isFile() && !step.source().isDirectory();
+    boolean inPlace = loser.isFile() && step.source().isPresent() && !step.source().isDirectory();
     String copy;
     Entry existing;
     int attempt = 0;
@@ -143,16 +144,10 @@ final class ConflictResolver {
       state.update(() -> state.recordRemoteConflictCopy(step.path(), step.item().current()));
     }
     tracker.revisit(copy);
-    if (!restrictions.isLost(step.path())) {
-      warnIfAccessIsLost(step.item(), side == Side.LOCAL ? copy : step.path());
-    } else if (side == Side.LOCAL) {
-      restrictions.addLost(copy, loser.isDirectory());
-    }
-    if (side == Side.LOCAL || !inPlace) {
-      access.withholdMoved(step.item(), side == Side.LOCAL ? copy : step.path());
+    if (side == Side.LOCAL) {
+      derivations.followConflict(step.item(), copy);
     }
     if (!inPlace) {
-      access.withholdDeparted(step.item());
       state.remove(step.path());
       pair.apply(side, step.path(), loser, new Operation.Move(copy));
       tracker.revisit(step.path());
@@ -164,23 +159,6 @@ final class ConflictResolver {
         .ifPresentOrElse(
             choice -> decidedCopies.put(conflict, choice), () -> tracker.conflict(conflict));
     return inPlace ? Optional.of(new Step(Step.Kind.COPY, side, step.item())) : Optional.empty();
-  }
-
-  /// The local version cannot take over the permissions of an entry that the cluster has replaced.
-  ///
-  /// @param path where the local version is kept
-  private void warnIfAccessIsLost(Item item, String path) {
-    Entry agreed = item.base().remote();
-    Entry remote = item.on(Side.REMOTE);
-    if (!agreed.attributes().hasOwner()
-        && (agreed.isFile() || agreed.isDirectory())
-        && agreed.type() == item.on(Side.LOCAL).type()
-        && (agreed.type() != remote.type()
-            || (agreed.attributes().hasAcl() && !remote.attributes().hasAcl()))) {
-      tracker.notice(
-          "%s: does not get the group and ACL that %s had before it was replaced in the cluster"
-              .formatted(path, item.path()));
-    }
   }
 
   /// Returns whether a mirror's other side has made the file private, which includes its copy.
@@ -213,7 +191,7 @@ final class ConflictResolver {
     if (!step.item().hasBase()
         || !local.isFile()
         || !remote.isFile()
-        || restrictions.isLost(path)
+        || access.isWithheld(step.item())
         || local.attributes().differsInAccess(remote.attributes())
         || Math.max(local.size(), remote.size()) > TextMerge.MAX_BYTES) {
       return false;
@@ -232,7 +210,7 @@ final class ConflictResolver {
     pair.local().retain(path, ours);
     pair.local().retain(path, theirs);
     Attributes attributes =
-        AttributeMerge.withoutSetId(step.attributes())
+        AttributeMerge.withoutSetId(access.attributes(step))
             .withMtime(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
     // Until the outcome is known, the old base no longer describes the local file's ancestor.
     state.putIntent(new Intent(path, Side.LOCAL, local, Entry.ABSENT));

@@ -34,7 +34,7 @@ final class DeletionGuard {
   private final Holds holds;
   private final RepositoryWork repositories;
   private final Set<String> held;
-  private final AccessPolicy access;
+  private final AccessResolver access;
 
   /// The recent deletions.
   ///
@@ -56,7 +56,7 @@ final class DeletionGuard {
   }
 
   DeletionGuard(
-      PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds, AccessPolicy access) {
+      PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds, AccessResolver access) {
     this.access = access;
     this.pair = pair;
     this.tracker = tracker;
@@ -221,8 +221,8 @@ final class DeletionGuard {
 
   private Step undo(Step step) {
     Side emptied = step.target().other();
-    if (step.item().base().on(emptied).attributes().hasAcl() && step.source().isAbsent()) {
-      access.restoresWithoutAcl(step.path());
+    if (step.source().isAbsent()) {
+      access.restores(step.item());
     }
     boolean copies =
         step.kind() == Step.Kind.COPY

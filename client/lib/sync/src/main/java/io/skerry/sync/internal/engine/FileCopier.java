@@ -38,7 +38,7 @@ final class FileCopier {
   private final PassTracker tracker;
   private final ContentHasher reader;
   private final Journal journal;
-  private final AccessPolicy access;
+  private final AccessResolver access;
 
   /// A step that is ready to be applied in a batch.
   record Ready(Journal.Prepared change, Operation.Action action) {}
@@ -59,7 +59,7 @@ final class FileCopier {
       PassTracker tracker,
       ContentHasher reader,
       Journal journal,
-      AccessPolicy access) {
+      AccessResolver access) {
     this.access = access;
     this.pair = pair;
     this.tracker = tracker;

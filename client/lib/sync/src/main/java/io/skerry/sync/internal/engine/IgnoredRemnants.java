@@ -72,7 +72,7 @@ final class IgnoredRemnants {
   }
 
   private static boolean isRemnant(ItemTree tree, Item item, Side side) {
-    return item.on(side).type() == Entry.Type.IGNORED
+    return isIgnored(item, side)
         || (!item.hasBase()
             && item.on(side).isDirectory()
             && tree.descendants(item.path()).stream()
@@ -81,7 +81,7 @@ final class IgnoredRemnants {
   }
 
   private static boolean isIgnored(Item item, Side side) {
-    return item.on(side).type() == Entry.Type.IGNORED;
+    return item.on(side).type() == Entry.Type.IGNORED || item.on(side).isHidden();
   }
 
   /// Returns whether a directory that only one side has holds nothing but remnants and their rules.
@@ -197,7 +197,9 @@ final class IgnoredRemnants {
             tracker.notice(
                 it.path()
                     + ": was deleted, but remains "
-                    + (step.target() == Side.LOCAL ? "on this device" : "in the cluster")
-                    + " with the ignored files in it"));
+                    + (step.target() == Side.LOCAL
+                        ? "on this device with the ignored"
+                        : "in the cluster with the ignored or private")
+                    + " files in it"));
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.engine;
 
 import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Outcome;
@@ -10,6 +11,7 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Entries;
 import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.Permissions;
 import io.skerry.sync.internal.plan.Step;
 import io.skerry.sync.internal.state.AgreedContent;
 import io.skerry.sync.internal.state.Intent;
@@ -169,13 +171,28 @@ final class Journal {
     return target == Side.LOCAL && old.isPresent() && !old.isUnbound() && old.id() != source.id();
   }
 
-  /// Keeps the target's own attribute changes out of the base, so that they travel next.
+  /// Keeps the target's own attribute changes out of the base, so that they travel next. A mode
+  /// that the device must adopt counts as one.
   private Entry withoutOwnChanges(Step step, Entry result) {
     if (step.attributes().equals(step.agreedAttributes())) {
-      return result;
+      if (step.target() == Side.LOCAL
+          || !pair.options().direction().modifies(Side.LOCAL)
+          || !Permissions.correctsDevice(step, result)) {
+        return result;
+      }
+      tracker.revisit(step.path());
+      int local = step.source().attributes().mode() | (result.attributes().mode() & Attributes.ACL);
+      return result.withAttributes(result.attributes().withMode(local));
     }
     tracker.revisit(step.path());
-    return result.withAttributes(step.agreedAttributes());
+    Attributes agreed = step.agreedAttributes();
+    boolean discardsMode =
+        step.target() == Side.LOCAL
+            && !agreed.hasOwner()
+            && (agreed.mode() == step.attributes().mode()
+                || (step.kind() == Step.Kind.COPY && Permissions.isReplaced(step.item())));
+    return result.withAttributes(
+        discardsMode ? agreed.withMode(result.attributes().mode()) : agreed);
   }
 
   /// Records that a step was rejected. Its target is hashed again, since it may differ from the

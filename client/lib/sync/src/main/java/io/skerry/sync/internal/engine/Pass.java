@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Repeats rounds of scanning, planning and execution until nothing is left to do.
 final class Pass {
@@ -45,7 +47,8 @@ final class Pass {
   private final ContentHasher reader;
   private final Journal journal;
   private final Restrictions restrictions;
-  private final AccessPolicy access;
+  private final Derivations derivations;
+  private final AccessResolver access;
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
   private final Holds holds;
@@ -107,27 +110,21 @@ final class Pass {
     tracker = new PassTracker(pair, listener);
     reader = new ContentHasher(pair, tracker);
     journal = new Journal(pair, tracker);
-    restrictions = new Restrictions(pair, mode != Mode.DRY_RUN);
-    access = new AccessPolicy(pair, tracker, reader, restrictions);
+    restrictions = new Restrictions(pair, tracker, mode != Mode.DRY_RUN);
+    derivations = new Derivations(pair, tracker, reader, restrictions);
+    access = new AccessResolver(pair, tracker, restrictions);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
-    conflicts = new ConflictResolver(pair, tracker, reader, restrictions, access);
+    conflicts = new ConflictResolver(pair, tracker, reader, derivations, access);
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
-    rebinder = new Rebinder(pair, tracker, reader, restrictions, access);
+    rebinder = new Rebinder(pair, tracker, reader, restrictions);
   }
 
   /// @param dirty subtrees to scan on both sides
   /// @param whole sides to scan completely; `dirty` must then include all stored problems
   SyncReport run(Set<String> dirty, Set<Side> whole) throws IOException {
-    try {
-      return runAndReport(dirty, whole);
-    } finally {
-      access.reportWithheld();
-    }
-  }
 
-  private SyncReport runAndReport(Set<String> dirty, Set<Side> whole) throws IOException {
     Set<String> scope = new HashSet<>(dirty);
     if (!scope.isEmpty()) {
       scope.addAll(holds.byPath().keySet());
@@ -167,7 +164,10 @@ final class Pass {
       if (!portion.isEmpty()) {
         Set<String> paths = new HashSet<>(portion);
         if (size > 1) { // Otherwise the last portion has made no progress.
-          paths.addAll(restrictions.paths()); // One may have been moved into the portion.
+          // A restricted file may have been moved into the portion.
+          restrictions.marks().entrySet().stream()
+              .filter(it -> !it.getValue().directory())
+              .forEach(it -> paths.add(it.getKey()));
         }
         runRounds(paths, Set.of());
       }
@@ -240,7 +240,7 @@ final class Pass {
 
   private void runRound(Set<String> scope, Set<Side> whole) throws IOException {
     ItemTree listed = applyMoves(scanRound(scope, whole));
-    ItemTree hashed = reader.withDigests(listed);
+    ItemTree hashed = derivations.followContent(reader.withDigests(listed));
     IgnoredRemnants remnants =
         new IgnoredRemnants(
             pair, tracker, exposure.withhold(CopiedRoot.verify(hashed)), exposure.remnantRules());
@@ -276,7 +276,7 @@ final class Pass {
       exposure.beforeExecution(steps);
       remnants.prepare(steps);
       executor.execute(steps, conflicts, moves);
-      restrictions.afterChanges(access.withheld());
+      restrictions.afterChanges(access.uploaded());
     }
     exposure.afterExecution(steps);
     for (MoveGuard side : moves.values()) {
@@ -350,6 +350,17 @@ final class Pass {
     deferred.addAll(found.deferred());
     restrictions.store();
     ItemTree tree = rebinder.rebind(found.tree(), mode != Mode.DRY_RUN, beforeChanges);
+    Map<String, Entry> closing = derivations.followInodes(tree, access.restored());
+    restrictions.store();
+    if (!closing.isEmpty()
+        && mode != Mode.DRY_RUN
+        && pair.options().direction().modifies(Side.REMOTE)) {
+      beforeChanges.run();
+      derivations.close(closing);
+      return scan(side ->
+          Stream.concat(scopes.apply(side).stream(), closing.keySet().stream())
+              .collect(Collectors.toSet()));
+    }
     restrictions.beforeChanges(tree);
     access.startRound(tree);
     return tree;
@@ -420,11 +431,10 @@ final class Pass {
             path -> TreePath.isWithin(path, move.from().path()) || path.equals(move.to().path()));
   }
 
-  /// A rename does not apply a default ACL. Another device's rename must not carry a local file out
-  /// of the reach of its ignore rule.
+  /// Another device's rename must not carry a local file out of the reach of its ignore rule.
   private boolean needsCopy(Move move) throws IOException {
     try {
-      return access.adoptsDefaults(move) || exposure.forbids(move);
+      return access.needsCopy(move) || exposure.forbids(move);
     } catch (IOException e) {
       pair.describe(move.from().path(), e);
       return true;

@@ -157,7 +157,9 @@ final class PassTracker {
       revisit(path);
     } else if (failure.getCause() instanceof SkerryException e
         && e.errorCode() == ErrorCode.PERMISSION_DENIED) {
-      denied.add(path);
+      if (denied.add(path) && !hadProblem(path)) {
+        revisit(path); // It may have just become private, which is no error.
+      }
     }
     return Entry.unknown(pair.describe(path, failure));
   }

@@ -50,12 +50,7 @@ final class Rebinder {
   /// The paths whose change this pass has found to be missing.
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
-  Rebinder(
-      PairContext pair,
-      PassTracker tracker,
-      ContentHasher reader,
-      Restrictions restrictions,
-      AccessPolicy access)
+  Rebinder(PairContext pair, PassTracker tracker, ContentHasher reader, Restrictions restrictions)
       throws IOException {
     this.pair = pair;
     this.restrictions = restrictions;
@@ -67,9 +62,6 @@ final class Rebinder {
       Entry local = change.held().local();
       if (!local.isDirectory() && local.id() != 0) {
         heldByLocalId.put(local.id(), change);
-      }
-      if (change.held().remote().attributes().hasAcl()) {
-        access.restoresWithoutAcl(change.path(), change.held().remote().attributes().mode());
       }
     }
   }
@@ -153,7 +145,7 @@ final class Rebinder {
       return item;
     }
     try {
-      if (change != null && isExposed(item.path(), change.held().remote(), remote)) {
+      if (change != null && isExposed(item, change.held().remote(), remote)) {
         tracker.notice(item.path() + ": the failover lost its restricted ACL; set it again");
       }
       Entry found = withDigest(item, change == null ? List.of(item.base()) : change.versions());
@@ -186,11 +178,12 @@ final class Rebinder {
   }
 
   /// A mode is applied again, but a folder does not synchronize ACLs.
-  private boolean isExposed(String path, Entry held, Entry found) throws IOException {
+  private boolean isExposed(Item item, Entry held, Entry found) throws IOException {
     return held.isPresent()
         && found.isPresent()
         && hasMode(held, found)
-        && restrictions.isLost(path);
+        && held.attributes().hasAcl()
+        && restrictions.isLost(item);
   }
 
   /// Hashes the remote file unless its size and time tell which of the versions it is, if any.
@@ -247,12 +240,7 @@ final class Rebinder {
       return held; // Only a change of permissions was lost, and the entry has been replaced since.
     }
     missing.add(change.path());
-    if (found.isFile()
-        && !found.attributes().hasAcl()
-        && held.remote().attributes().hasAcl()
-        && !isVersion(found, held)) {
-      restrictions.addLost(change.path(), false); // The lost ACL may have protected the content.
-    }
+
     if (known.isPresent()) {
       return bind(known.get(), found);
     }

@@ -9,250 +9,310 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.ItemTree;
 import io.skerry.sync.internal.plan.Modes;
+import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.Permissions;
+import io.skerry.sync.internal.plan.Step;
+import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
-/// Remembers the cluster entries that grant less than the default ACL of their directory would.
-/// Anyone who can write that directory can delete or replace them. The restriction is then *lost*,
-/// and stays so until the user's own restricted entry has the path, or the user deletes the local
-/// entry. If a pass removes that entry, the restriction stays lost for [#REMOVAL_RETENTION]: the
-/// user may save the content again, or mistake a later replacement for the original.
+/// Remembers the cluster entries that are private or have an ACL of their own. The *mark* of such a
+/// path is *intact* while the cluster has that entry, and *lost* once it has been deleted, replaced
+/// or rolled back. Uploads at or below a lost mark are private.
 ///
 /// The marks are stored apart from the base, because they must outlive it. Thread-safe.
 final class Restrictions {
   static final String GROUP = "restricted";
 
-  /// By path, when a marked entry was last found on the local side only, in epoch milliseconds.
+  /// By path, when a marked entry was about to leave the device, in epoch milliseconds.
   static final String REMOVED = "restricted-removed";
 
+  /// The user may save a removed file again, or mistake a later replacement for it.
   private static final Duration REMOVAL_RETENTION = Duration.ofDays(30);
-  private static final PosixMetadata NO_ACL =
-      new PosixMetadata("", "", List.of(), List.of(), Map.of());
 
-  /// Differs from the ID of every entry, including an absent one.
+  /// The ID in the mark of a local entry that the cluster has yet to get.
   private static final long NO_INODE = -1;
 
-  /// Stands for whichever inode has the marked permissions, after the cluster side has moved.
+  /// The ID in a mark after a restore or a handover, which do not preserve inodes.
   private static final long RELOCATED = -2;
 
   private final PairContext pair;
+  private final PassTracker tracker;
   private final boolean persistent;
-  private final Map<String, Mark> marks = new ConcurrentHashMap<>();
-
-  /// The marks at the start of the pass, by which a moved entry is recognized.
-  private final Set<Mark> initial;
-
+  private final NavigableMap<String, Mark> marks = new ConcurrentSkipListMap<>();
   private final Set<String> unsaved = ConcurrentHashMap.newKeySet();
   private final Map<String, PosixMetadata> byAccessKey = new ConcurrentHashMap<>();
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
 
-  /// For the marked paths, whether the restriction is lost, as far as this round knows.
-  private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
+  /// What the cluster has at the marked paths, as far as this round knows.
+  private final Map<String, Entry> seen = new ConcurrentHashMap<>();
 
-  /// @param id the restricted inode; [#NO_INODE] if there has been none at this path
-  /// @param permissions its mode and ACLs, for comparison only
-  private record Mark(long id, boolean directory, String permissions) {}
+  /// @param permissions the mode bits of the group and others, and the [PosixMetadata]
+  record Mark(long id, boolean directory, String permissions) {
+    static Mark ofPrivate(Entry local) {
+      return new Mark(NO_INODE, local.isDirectory(), "");
+    }
 
-  Restrictions(PairContext pair, boolean persistent) throws IOException {
-    this.pair = pair;
-    this.persistent = persistent;
-    pair.state()
-        .properties(GROUP)
-        .forEach((path, value) -> {
-          String[] fields = value.split(" ", 3);
-          marks.put(
-              path,
-              new Mark(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2]));
-        });
-    initial = Set.copyOf(marks.values());
-  }
+    static Mark parse(String stored) {
+      String[] fields = stored.split(" ", 3);
+      return new Mark(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2]);
+    }
 
-  /// Detaches the marks from their inodes. A mirror does not preserve those, and after a restore
-  /// they can have the permissions from before the restriction.
-  void relocate() throws IOException {
-    marks.forEach((path, mark) -> {
-      if (mark.id() != NO_INODE) {
-        set(path, new Mark(RELOCATED, mark.directory(), mark.permissions()));
+    String encode() {
+      return id + " " + directory + " " + permissions;
+    }
+
+    Mark withId(long newId) {
+      return new Mark(newId, directory, permissions);
+    }
+
+    boolean isUnbound() {
+      return id == NO_INODE || id == RELOCATED;
+    }
+
+    boolean isPrivate() {
+      return permissions.isEmpty() || permissions.startsWith("0 ");
+    }
+
+    /// Returns whether the entry excludes somebody, as opposed to only granting access.
+    boolean hides() {
+      if (isPrivate()) {
+        return true;
       }
-    });
-    store();
+      PosixMetadata own = PosixMetadata.parse(permissions.split(" ", 2)[1]);
+      return own.acl().stream()
+          .anyMatch(it ->
+              (it.permissions() & 4) == 0 && (it.tag().isNamed() || own.defaultAcl().isEmpty()));
+    }
   }
 
-  /// Returns the paths that have or had a restriction.
-  Set<String> paths() {
-    return Set.copyOf(marks.keySet());
+  Restrictions(PairContext pair, PassTracker tracker, boolean persistent) throws IOException {
+    this.pair = pair;
+    this.tracker = tracker;
+    this.persistent = persistent;
+    pair.state().properties(GROUP).forEach((path, value) -> marks.put(path, Mark.parse(value)));
   }
 
-  /// Returns whether a path or one of its ancestors has or had a restriction.
+  /// Detaches the stored marks from their inodes.
+  static void relocate(SyncState state) throws IOException {
+    for (Map.Entry<String, String> stored : state.properties(GROUP).entrySet()) {
+      Mark mark = Mark.parse(stored.getValue());
+      if (mark.id() != NO_INODE) {
+        state.setProperty(GROUP, stored.getKey(), mark.withId(RELOCATED).encode());
+      }
+    }
+  }
+
+  /// Returns a view of the marks by path.
+  NavigableMap<String, Mark> marks() {
+    return Collections.unmodifiableNavigableMap(marks);
+  }
+
+  /// Returns whether a path or one of its ancestors has a mark.
   boolean covers(String path) {
     return !marks.isEmpty() && TreePath.isWithinAny(path, marks.keySet());
   }
 
   void startScan() {
     defaults.clear();
-    lost.clear();
+    seen.clear();
   }
 
   /// See [Scanner.Observer].
   void observe(String path, Entry entry) throws IOException {
-    if ((entry.isFile() || entry.isDirectory()) && !entry.attributes().hasOwner()) {
-      PosixMetadata own = entry.attributes().hasAcl() ? metadata(path, entry) : NO_ACL;
-      if (!own.defaultAcl().isEmpty()) {
-        defaults.put(path, own.defaultAcl());
-      }
-      List<AclEntry> inherited = inherited(TreePath.parent(path));
-      if (!inherited.isEmpty() || !marks.isEmpty()) {
-        update(path, entry, own, inherited);
-      }
-    }
-    Mark mark = marks.get(path);
-    if (mark != null && mark.id() != entry.id()) {
-      lost.put(path, true);
-    }
-  }
-
-  private void update(String path, Entry entry, PosixMetadata own, List<AclEntry> inherited)
-      throws IOException {
-    int mode = entry.attributes().mode();
     Mark old = marks.get(path);
-    Mark now =
-        new Mark(entry.id(), entry.isDirectory(), (mode & Modes.SHARED) + " " + own.encode());
-    if (old != null && old.id() != entry.id()) {
-      // Another user can also move one of this user's more open files here.
-      if (old.equals(new Mark(RELOCATED, now.directory(), now.permissions()))
-          || (((mode & Modes.SHARED) == 0 || now.permissions().equals(old.permissions()))
-              && isOwn(path, entry))) {
-        set(path, now);
-      }
-    } else if (!now.equals(old)) { // Neither a new default ACL nor a move lifts a restriction.
-      int bits = entry.isDirectory() ? 7 : 6;
-      if (initial.contains(now)
-          || grantsLess(complete(own, mode), inherited, bits)
-          || (!own.defaultAcl().isEmpty() && grantsLess(own.defaultAcl(), inherited, bits))) {
-        set(path, now);
-      } else if (marks.remove(path) != null) {
-        unsaved.add(path);
-      }
+    Mark now = restriction(path, entry);
+    if (old == null || (entry.isPresent() && old.id() == entry.id())) {
+      // A private directory stands for its entries, which bounds the number of marks.
+      set(path, now == null || isSheltered(path, "") ? null : now);
+    } else if (now != null
+        // Another user can also move one of this user's more open files here.
+        && (now.permissions().equals(old.permissions()) || (now.isPrivate() && !entry.foreign()))) {
+      set(path, now);
+    }
+    if (marks.containsKey(path)) {
+      seen.put(path, entry);
     }
   }
 
-  private void set(String path, Mark mark) {
-    marks.put(path, mark);
-    lost.remove(path);
-    unsaved.add(path);
+  private @Nullable Mark restriction(String path, Entry entry) throws IOException {
+    if (!(entry.isFile() || entry.isDirectory()) || entry.attributes().hasOwner()) {
+      return null;
+    }
+    PosixMetadata own = metadata(path, entry);
+    List<AclEntry> inherited = defaults(TreePath.parent(path));
+    if (entry.isDirectory()) {
+      defaults.put(path, own.defaultAcl());
+    }
+    int mode = entry.attributes().mode();
+    boolean restricted =
+        Modes.isPrivate(mode)
+            || Modes.restricts(Modes.permittedBy(inherited) & 044, mode)
+            || differs(own.acl(), inherited)
+            || differs(PosixMetadata.beyondMode(own.defaultAcl()), inherited);
+    return restricted
+        ? new Mark(entry.id(), entry.isDirectory(), (mode & Modes.SHARED) + " " + own.encode())
+        : null;
   }
 
-  private synchronized List<AclEntry> inherited(String directory) throws IOException {
-    if (directory.isEmpty() && !defaults.containsKey("")) {
-      defaults.put(
-          "",
-          pair.remote().permissions("").map(it -> it.metadata().defaultAcl()).orElse(List.of()));
-    }
-    return defaults.getOrDefault(directory, List.of());
+  private static boolean differs(List<AclEntry> own, List<AclEntry> inherited) {
+    return !own.isEmpty() && !own.equals(PosixMetadata.beyondMode(inherited));
   }
 
   private PosixMetadata metadata(String path, Entry entry) throws IOException {
+    var plain = new PosixMetadata(entry.foreign() ? "?" : "", "", List.of(), List.of(), Map.of());
     boolean cacheable = entry.isFile() && !entry.accessKey().isEmpty();
     PosixMetadata known = cacheable ? byAccessKey.get(entry.accessKey()) : null;
-    if (known == null) {
-      known = pair.remote().permissions(path, entry).map(Attributes::metadata).orElse(NO_ACL);
+    if (known == null && entry.attributes().hasAcl()) {
+      known = pair.remote().permissions(path, entry).map(Attributes::metadata).orElse(plain);
       if (cacheable) {
         byAccessKey.put(entry.accessKey(), known);
       }
     }
-    return known;
+    return known == null ? plain : known;
   }
 
-  private boolean isOwn(String path, Entry entry) throws IOException {
-    return metadata(path, entry).owner().isEmpty();
-  }
-
-  private static List<AclEntry> complete(PosixMetadata own, int mode) {
-    return own.acl().isEmpty()
-        ? List.of(
-            new AclEntry(AclEntry.Tag.OWNING_GROUP, "", mode >> 3 & 7),
-            new AclEntry(AclEntry.Tag.OTHER, "", mode & 7))
-        : own.completeAcl(mode);
-  }
-
-  /// Returns whether an ACL may deny someone one of `bits` that a default ACL grants.
-  private static boolean grantsLess(List<AclEntry> acl, List<AclEntry> inherited, int bits) {
-    boolean named = inherited.stream().anyMatch(entry -> entry.tag().isNamed());
-    int widest = 0;
-    for (AclEntry entry : inherited) {
-      if (entry.tag() != AclEntry.Tag.OWNER && entry.tag() != AclEntry.Tag.MASK) {
-        // In a share, a program's usual mode 0644 limits all but the named entries.
-        int relevant = named && !entry.tag().isNamed() ? bits & 5 : bits;
-        int granted = effective(inherited, entry).orElse(0) & relevant;
-        if ((granted & ~effective(acl, entry).orElse(0)) != 0) {
-          return true;
-        }
-        widest |= granted;
-      }
+  /// Returns the default ACL of a directory in the cluster; empty if it does not exist yet.
+  List<AclEntry> defaults(String directory) throws IOException {
+    if (!defaults.containsKey(directory)
+        && (directory.isEmpty() || pair.state().base(directory).remote().attributes().hasAcl())) {
+      Optional<Attributes> all = pair.remote().permissions(directory);
+      defaults.put(directory, all.map(it -> it.metadata().defaultAcl()).orElse(List.of()));
     }
-    for (AclEntry entry : acl) {
-      if (entry.tag().isNamed()
-          && effective(inherited, entry).isEmpty()
-          && (widest & ~effective(acl, entry).orElse(0)) != 0) {
+    return defaults.getOrDefault(directory, List.of());
+  }
+
+  /// Returns what this round has found in the cluster at a marked path.
+  Optional<Entry> observed(String path) {
+    return Optional.ofNullable(seen.get(path));
+  }
+
+  private Entry remote(String path) throws IOException {
+    if (!seen.containsKey(path)) {
+      seen.put(path, pair.remote().stat(path));
+    }
+    return seen.getOrDefault(path, Entry.ABSENT);
+  }
+
+  boolean isIntact(String path) throws IOException {
+    Mark mark = marks.get(path);
+    return mark != null
+        && (tracker.isApplied(Step.Kind.MAKE_DIRECTORY, Side.REMOTE, path)
+            || (remote(path).isPresent() && remote(path).id() == mark.id()));
+  }
+
+  /// Returns whether a directory above a path is private or has these permissions, or will be
+  /// created so.
+  boolean isSheltered(String path, String permissions) throws IOException {
+    for (String at = TreePath.parent(path); !at.isEmpty(); at = TreePath.parent(at)) {
+      Mark mark = marks.get(at);
+      if (mark != null
+          && mark.directory()
+          && (mark.isPrivate() || mark.permissions().equals(permissions))
+          && (isIntact(at) || !remote(at).isDirectory())) {
         return true;
       }
     }
     return false;
   }
 
-  /// Returns what an ACL's entry for the same subject grants.
-  private static Optional<Integer> effective(List<AclEntry> acl, AclEntry subject) {
-    int mask = subject.tag() == AclEntry.Tag.OTHER ? 7 : find(acl, AclEntry.Tag.MASK, "").orElse(7);
-    return find(acl, subject.tag(), subject.name()).map(permissions -> permissions & mask);
-  }
-
-  private static Optional<Integer> find(List<AclEntry> acl, AclEntry.Tag tag, String name) {
-    return acl.stream()
-        .filter(entry -> entry.tag() == tag && entry.name().equals(name))
-        .map(AclEntry::permissions)
-        .findFirst();
-  }
-
-  /// Returns whether the restriction of a path, or of a directory above it, is lost.
-  boolean isLost(String path) throws IOException {
-    for (String at = path; !at.isEmpty(); at = TreePath.parent(at)) {
+  /// Returns whether a local entry falls under a lost mark.
+  boolean isLost(Item item) throws IOException {
+    boolean agreed =
+        item.on(Side.REMOTE).isFile() && item.on(Side.REMOTE).id() == item.base().remote().id();
+    for (String at = item.path(); !at.isEmpty(); at = TreePath.parent(at)) {
       Mark mark = marks.get(at);
-      if (mark != null && (mark.directory() || at.equals(path))) {
-        if (!lost.containsKey(at)) {
-          lost.putIfAbsent(at, pair.remote().stat(at).id() != mark.id());
-        }
-        if (lost.getOrDefault(at, true)) {
+      boolean above = !at.equals(item.path());
+      if (mark == null || mark.directory() != (above || item.on(Side.LOCAL).isDirectory())) {
+        continue;
+      }
+      if (!isIntact(at)) {
+        // A private directory that has met a shared one does not claim the files that were there.
+        if (!(above && agreed && mark.id() == NO_INODE)) {
           return true;
         }
+      } else if (mark.isPrivate()) {
+        return false;
       }
     }
     return false;
   }
 
-  /// Returns whether content whose restriction is lost may go into the existing file: it must be
-  /// the user's, and either private or the one that has been synchronized in a replaced directory.
-  boolean mayUpdate(Item item) throws IOException {
-    Entry file = item.on(Side.REMOTE);
-    Mark mark = marks.get(item.path());
-    boolean same =
-        file.id() == item.base().remote().id()
-            && (mark == null || mark.id() == file.id())
-            && isLost(TreePath.parent(item.path()));
-    return (same || (file.attributes().mode() & Modes.SHARED) == 0) && isOwn(item.path(), file);
+  /// Returns whether a rename in the cluster would leave an entry under a lost mark.
+  boolean forbids(Move move) throws IOException {
+    String from = move.from().path();
+    String to = move.to().path();
+    for (String at = TreePath.parent(to); !TreePath.isWithin(from, at); at = TreePath.parent(at)) {
+      if (marks.containsKey(at) && remote(at).isDirectory() && !isIntact(at)) {
+        return true;
+      }
+    }
+    Entry entry = move.from().on(Side.REMOTE);
+    return marks.containsKey(to)
+        && !(Modes.isPrivate(entry.attributes().mode()) && !entry.foreign())
+        && !isEnforcedBy(to, from);
   }
 
-  /// Passes a lost restriction on to a local copy that is about to be made.
-  void addLost(String path, boolean directory) throws IOException {
-    set(path, new Mark(NO_INODE, directory, ""));
-    store();
+  /// Returns whether the cluster entry at `model` has the permissions that a path is marked with.
+  boolean isEnforcedBy(String path, String model) throws IOException {
+    Mark wanted = marks.get(path);
+    Mark found = marks.get(model);
+    return wanted != null
+        && found != null
+        && wanted.permissions().equals(found.permissions())
+        && isIntact(model);
   }
 
-  /// Records the marked entries that the coming changes may remove on the local side.
+  /// Gives a local entry the restriction of one that it derives from.
+  void derive(String path, Mark source) throws IOException {
+    Mark old = marks.get(path);
+    if (old == null
+        || !isIntact(path)
+        || old.directory() != source.directory()
+        || !(old.isPrivate() || old.permissions().equals(source.permissions()))) {
+      set(path, source.withId(NO_INODE));
+    }
+  }
+
+  /// Passes the marks at and below a path on to a conflict copy. A restriction that only the local
+  /// file had leaves the path with that file.
+  void copy(String path, String copy) throws IOException {
+    Map<String, Mark> copied = new HashMap<>(marks.subMap(path + '/', path + (char) ('/' + 1)));
+    Optional.ofNullable(marks.get(path)).ifPresent(it -> copied.put(path, it));
+    copied.forEach((at, mark) -> set(copy + at.substring(path.length()), mark.withId(NO_INODE)));
+    Mark own = copied.get(path);
+    if (own != null && own.id() == NO_INODE && !own.directory()) {
+      set(path, null);
+    }
+  }
+
+  /// Removes the mark of a private entry that the user has shared again.
+  void lift(String path) {
+    if (Optional.ofNullable(marks.get(path)).filter(Mark::isPrivate).isPresent()) {
+      set(path, null);
+    }
+  }
+
+  private void set(String path, @Nullable Mark mark) {
+    if (!Objects.equals(mark, mark == null ? marks.remove(path) : marks.put(path, mark))) {
+      unsaved.add(path);
+    }
+  }
+
+  /// Records which marks outlast their local entries: those that the pass removes, and those that
+  /// the user has removed if the mode would not show that one returns.
   void beforeChanges(ItemTree scanned) throws IOException {
     List<Item> items = marks.keySet().stream().flatMap(it -> scanned.find(it).stream()).toList();
     if (!persistent || items.isEmpty()) {
@@ -262,28 +322,40 @@ final class Restrictions {
     pair.state()
         .update(() -> {
           for (Item item : items) {
-            if (item.on(Side.LOCAL).isPresent() && item.on(Side.REMOTE).isAbsent()) {
-              pair.state().setProperty(REMOVED, item.path(), now);
-            } else if (item.on(Side.LOCAL).isAbsent() && item.base().local().isPresent()) {
+            boolean deleted = item.on(Side.LOCAL).isAbsent() && item.hasBase();
+            if (deleted && Permissions.isDeliberate(item.base().local(), pair.local().umask())) {
               pair.state().removeProperty(REMOVED, item.path());
+            } else if (deleted
+                || (item.on(Side.LOCAL).isPresent() && item.on(Side.REMOTE).isAbsent())) {
+              pair.state().setProperty(REMOVED, item.path(), now);
             }
           }
         });
   }
 
-  /// Accepts private uploads as the restricted entries, and forgets the paths that are gone.
+  /// Binds the marks to the restricted uploads, and forgets the paths that are gone.
   void afterChanges(Set<String> uploaded) throws IOException {
     Map<String, String> removed = marks.isEmpty() ? Map.of() : pair.state().properties(REMOVED);
     long oldest = System.currentTimeMillis() - REMOVAL_RETENTION.toMillis();
-    for (String path : List.copyOf(marks.keySet())) {
+    for (String path : new TreeSet<>(uploaded)) {
+      try {
+        Entry entry = pair.remote().stat(path);
+        Mark now = restriction(path, entry);
+        if (now != null
+            && !entry.foreign()
+            && entry.id() == pair.state().base(path).remote().id()) {
+          set(path, now);
+        }
+      } catch (IOException e) {
+        pair.describe(path, e);
+      }
+    }
+    for (String path : marks.keySet()) {
       try {
         if (Long.parseLong(removed.getOrDefault(path, "0")) < oldest
             && pair.state().base(path).local().isAbsent()
             && pair.local().stat(path).isAbsent()) {
-          marks.remove(path);
-          unsaved.add(path);
-        } else if (uploaded.contains(path)) {
-          observe(path, pair.remote().stat(path));
+          set(path, null);
         }
       } catch (IOException e) {
         pair.describe(path, e);
@@ -306,8 +378,7 @@ final class Restrictions {
               pair.state().removeProperty(GROUP, path);
               pair.state().removeProperty(REMOVED, path);
             } else {
-              String value = mark.id() + " " + mark.directory() + " " + mark.permissions();
-              pair.state().setProperty(GROUP, path, value);
+              pair.state().setProperty(GROUP, path, mark.encode());
             }
           }
         });

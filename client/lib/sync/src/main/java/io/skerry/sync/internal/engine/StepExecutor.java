@@ -42,7 +42,7 @@ final class StepExecutor {
   private final PassTracker tracker;
   private final ContentHasher reader;
   private final Journal journal;
-  private final AccessPolicy access;
+  private final AccessResolver access;
   private final FileCopier copier;
 
   StepExecutor(
@@ -50,7 +50,7 @@ final class StepExecutor {
       PassTracker tracker,
       ContentHasher reader,
       Journal journal,
-      AccessPolicy access) {
+      AccessResolver access) {
     this.access = access;
     this.pair = pair;
     this.tracker = tracker;
@@ -133,13 +133,6 @@ final class StepExecutor {
       run(ready);
     } while (!ready.isEmpty());
     waiting.forEach(guard::hold);
-    for (Step held : waiting.keySet()) {
-      try {
-        access.warnIfReplacedByRestricted(held); // A later round may not know the file's origin.
-      } catch (IOException e) {
-        tracker.fail(held.item(), e);
-      }
-    }
   }
 
   private void delete(List<Step> deletions) throws IOException {
@@ -241,13 +234,10 @@ final class StepExecutor {
             .map(
                 steps,
                 pair.threads(Side.LOCAL),
-                step -> {
-                  if (step.kind() == Step.Kind.FORGET) {
-                    return AgreedContent.NONE;
-                  }
-                  access.checkUnion(step);
-                  return reader.agreedContent(step.item());
-                });
+                step ->
+                    step.kind() == Step.Kind.FORGET
+                        ? AgreedContent.NONE
+                        : reader.agreedContent(step.item()));
     pair.flush();
     pair.state()
         .update(() -> {

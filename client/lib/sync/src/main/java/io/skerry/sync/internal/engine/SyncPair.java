@@ -285,7 +285,7 @@ public final class SyncPair implements SyncLoop.Target {
       } else {
         ExposureGuard.clearBase(state);
       }
-      new Restrictions(pair, true).relocate();
+      Restrictions.relocate(state);
       RollbackGuard.forget(state, Side.REMOTE);
       state.setProperty(GROUP, UNFINISHED, "");
       state.setProperty(GROUP, ROOTS, local + remoteRoot(roots));
@@ -342,7 +342,7 @@ public final class SyncPair implements SyncLoop.Target {
       }
       state.update(() -> {
         ExposureGuard.clearBase(state);
-        new Restrictions(pair, true).relocate();
+        Restrictions.relocate(state);
         state.setProperty(GROUP, ROOTS, roots);
       });
     } else if (!roots.equals(known)) {

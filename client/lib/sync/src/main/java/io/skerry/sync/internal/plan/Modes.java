@@ -1,7 +1,9 @@
 package io.skerry.sync.internal.plan;
 
+import io.skerry.client.AclEntry;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
+import java.util.List;
 
 /// Rules for the modes of endpoints that do not carry owners and ACLs. The sides may disagree on a
 /// mode permanently, so the group and others gain a permission only where both sides had the same
@@ -22,11 +24,20 @@ public final class Modes {
   /// an ACL is involved, only restrictions and the executable bit travel.
   public static int changed(int own, int before, Entry source) {
     int after = source.attributes().mode();
-    if (before == after || ((own | before | after) & Attributes.NO_MODE) != 0) {
+    if (((before ^ after) & 0777) == 0 || ((own | before | after) & Attributes.NO_MODE) != 0) {
       return own;
     }
     if (((own | before | after) & Attributes.ACL) == 0) {
-      return ((own ^ before) & SHARED) == 0 ? after : after & (own | OWNER);
+      boolean agreed = ((own ^ before) & SHARED) == 0;
+      boolean fromUmask = (own & Attributes.FROM_UMASK) != 0;
+      boolean sameReaders = ((before ^ after) & (source.isFile() ? 066 : SHARED)) == 0;
+      if ((before & after & Attributes.FROM_UMASK) != 0
+          || (sameReaders && (!agreed || fromUmask))) {
+        int kept = source.isFile() ? withExecutable(own, isExecutable(after)) : own;
+        int changed = (before ^ after) & OWNER;
+        return (kept & ~changed) | (after & changed);
+      }
+      return after & (agreed || fromUmask ? 0777 : (own | OWNER) & 0777);
     }
     int mode = own & ~(before & ~after & SHARED);
     return source.isFile() && isExecutable(before) != isExecutable(after)
@@ -45,6 +56,30 @@ public final class Modes {
     }
     int mode = own & (after | ~SHARED);
     return source.isFile() ? withExecutable(mode, isExecutable(after)) : mode;
+  }
+
+  /// Returns whether a mode is known to give the group and others no permission.
+  public static boolean isOwnerOnly(int mode) {
+    return (mode & (SHARED | Attributes.NO_MODE)) == 0;
+  }
+
+  /// Returns whether a cluster entry with this mode is owner-only, and not by a umask.
+  public static boolean isPrivate(int mode) {
+    return isOwnerOnly(mode) && (mode & Attributes.FROM_UMASK) == 0;
+  }
+
+  /// Returns the widest mode that a default ACL permits. A mask follows the owning group's entry.
+  public static int permittedBy(List<AclEntry> acl) {
+    int group = 0;
+    int other = 0;
+    for (AclEntry entry : acl) {
+      switch (entry.tag()) {
+        case OWNING_GROUP, MASK -> group = entry.permissions();
+        case OTHER -> other = entry.permissions();
+        default -> {}
+      }
+    }
+    return OWNER | group << 3 | other;
   }
 
   /// Only the owner's bit counts, because the mask of an ACL often includes `x`.

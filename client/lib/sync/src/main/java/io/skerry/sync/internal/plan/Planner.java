@@ -60,6 +60,13 @@ public final class Planner {
       }
     } else if (local.isAbsent() && remote.isAbsent()) {
       forget(item);
+    } else if (remote.isHidden() && hasEdits(item, Side.LOCAL) && direction.modifies(Side.REMOTE)) {
+      if (direction.modifies(Side.LOCAL)) {
+        add(Step.Kind.CONFLICT, Side.LOCAL, item);
+      } else {
+        report(
+            item, Problem.Kind.ERROR, "another user's private entry has this name; rename yours");
+      }
     } else if (item.isUnrelatedToBase(Side.LOCAL)
         && item.isUnrelatedToBase(Side.REMOTE)
         && local.isDirectory()) {
@@ -165,7 +172,7 @@ public final class Planner {
             && !source.hasAcl()
             && target.hasMode()
             && source.hasMode()
-            && target.mode() != source.mode()
+            && ((target.mode() ^ source.mode()) & 0777) != 0
             && !Modes.restricts(source.mode(), target.mode());
   }
 

@@ -9,11 +9,9 @@ import io.skerry.sync.OfflineException;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.endpoint.Entry;
-import io.skerry.sync.internal.endpoint.PosixMetadata;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -71,12 +69,9 @@ class DeferredDirectoriesTest extends TwoClientFixture {
 
   @Test
   void restrictedFileThatIsMovedIntoADeferredDirectoryIsRenamed() throws IOException {
+    cluster.chmod("f", 0600);
+    laptop.sync();
     Entry restricted = cluster.entry("f");
-    PosixMetadata noAcl = new PosixMetadata("", "", List.of(), List.of(), Map.of());
-    String mark =
-        "%d false %d %s"
-            .formatted(restricted.id(), restricted.attributes().mode() & 077, noAcl.encode());
-    laptop.state.setProperty("restricted", "f", mark); // A memory tree has no default ACLs.
     writeTree(laptop.disk, "g");
     laptop.remote.once("Write", (call, path) -> laptop.disk.rename("f", "new/99/sub/f"));
 

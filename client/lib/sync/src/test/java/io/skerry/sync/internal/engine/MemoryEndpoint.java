@@ -25,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -194,6 +195,15 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   }
 
   @Override
+  public Collection<String> names(String directory) throws IOException {
+    require(tree.isDirectory(directory), directory);
+    return tree.subtree(directory).keySet().stream()
+        .filter(path -> TreePath.parent(path).equals(directory))
+        .map(TreePath::name)
+        .toList();
+  }
+
+  @Override
   public Source open(String path, Entry expected) throws IOException {
     enter("open", path);
     require(expected.isFile() && tree.entry(path).sameVersion(expected), path);
@@ -222,13 +232,27 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     return tree.umask;
   }
 
-  /// Returns what a tree stores for requested attributes. An entry keeps its ACL.
+  @Override
+  public boolean isShared(String path) {
+    return tree.shared;
+  }
+
+  /// Returns what a tree stores for requested attributes. An inode keeps its ACL.
   private Attributes stored(String path, Attributes wanted) {
     if (wanted.hasOwner() && !wanted.metadata().owner().isEmpty()) {
       return wanted;
     }
-    boolean acl = wanted.hasOwner() || tree.entry(path).attributes().hasAcl();
-    return new Attributes((wanted.mode() & 0777) | (acl ? Attributes.ACL : 0), wanted.mtime(), "");
+    boolean acl =
+        wanted.hasOwner()
+            ? !wanted.metadata().acl().isEmpty()
+            : tree.entry(path).attributes().hasAcl();
+    int kept = tree.isDisk ? 0777 : 0777 | Attributes.FROM_UMASK;
+    return new Attributes((wanted.mode() & kept) | (acl ? Attributes.ACL : 0), wanted.mtime(), "");
+  }
+
+  private Node putFile(String path, String content, Attributes wanted, Layout layout) {
+    boolean newInode = tree.isDisk || (wanted.hasOwner() && wanted.metadata().owner().isEmpty());
+    return tree.putFile(path, content, stored(path, wanted), layout, !newInode);
   }
 
   @Override
@@ -268,7 +292,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
       String content = new String(write.content().array(), ISO_8859_1);
       traffic += content.length();
       Layout layout = tree.chunk(content.length());
-      return tree.putFile(path, content, stored(path, write.attributes()), layout, !tree.isDisk);
+      return putFile(path, content, write.attributes(), layout);
     }
     if (action instanceof Operation.Link link) {
       checkReplaceable(path, operation.expected());
@@ -485,8 +509,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
       staging.remove(key);
       Layout layout = new Layout(staged.segments());
       String content = staged.content().toString();
-      return respond(
-          path, tree.putFile(path, content, stored(path, attributes), layout, !tree.isDisk));
+      return respond(path, putFile(path, content, attributes, layout));
     }
 
     @Override

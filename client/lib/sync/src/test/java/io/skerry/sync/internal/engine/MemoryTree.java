@@ -11,6 +11,7 @@ import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Modes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -44,6 +45,12 @@ final class MemoryTree {
   boolean ignoresCase;
   boolean givesHints = true;
   boolean mounted = true;
+
+  /// Whether a share covers the tree. It reaches every entry that is not at or below a private one.
+  boolean shared;
+
+  /// False for a disk whose inode IDs include the time of creation.
+  boolean reusesInodes = true;
 
   /// The user who creates entries; empty if the tree has no owners.
   String user = "";
@@ -102,6 +109,13 @@ final class MemoryTree {
 
   boolean isReadable(String path) {
     return !unreadable.contains(entry(path).id());
+  }
+
+  /// Returns whether the members of a share of this tree can read a path.
+  boolean isOpenToMembers(String path) {
+    return path.isEmpty()
+        || (!Modes.isPrivate(entry(path).attributes().mode())
+            && isOpenToMembers(TreePath.parent(path)));
   }
 
   /// Returns whether another entry occupies the name because the tree ignores case.
@@ -363,7 +377,7 @@ final class MemoryTree {
 
   private void unlink(String path) {
     Node old = nodes.remove(path);
-    if (old != null && isDisk) {
+    if (old != null && isDisk && reusesInodes) {
       unreadable.remove(old.entry().id());
       freeInodes.push(old.entry().id());
     }

@@ -10,9 +10,11 @@ import io.skerry.sync.OfflineException;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.MemoryTree.Node;
 import io.skerry.sync.internal.engine.SimulatedClient.Crash;
+import io.skerry.sync.internal.plan.Modes;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,6 +80,9 @@ final class Simulation implements AutoCloseable {
   private final Map<MemoryEndpoint, Refusal> refusals = new HashMap<>();
   private final Set<String> duplicates = new HashSet<>();
 
+  /// The paths whose inode the writer has replaced, each with the mode that it had.
+  private final Set<String> replaced = new HashSet<>();
+
   /// Counts the edits and passes, to recognize a pass that ran alone.
   private int events;
 
@@ -85,6 +90,8 @@ final class Simulation implements AutoCloseable {
   private MemoryTree.RecoveryPoint recoveryPoint = cluster.recoveryPoint();
   private String writer = "cluster";
   private Map<String, String> expected = Map.of();
+  private Map<String, Integer> expectedModes = Map.of();
+
   private double faultRate;
   private int calls;
   private int changes;
@@ -115,6 +122,7 @@ final class Simulation implements AutoCloseable {
   void run() throws IOException {
     for (int epoch = 0; epoch < EPOCHS; epoch++) {
       writer = pick(List.copyOf(trees.keySet()));
+      rememberWriter();
       faultRate = pick(List.of(0.005, 0.02, 0.06));
       for (int step = 0; step < STEPS; step++) {
         switch (random.nextInt(11)) {
@@ -161,9 +169,31 @@ final class Simulation implements AutoCloseable {
     String name = concurrent ? pick(List.copyOf(trees.keySet())) : writer;
     checkOwners();
     tree(name).user = sites ? pick(List.of("alice", "bob")) : "";
+    Map<String, Node> before = tree(name).subtree("");
     trace.add("user " + tree(name).user + " of " + name + ": " + user.edit(tree(name)));
+    before.forEach((path, node) -> {
+      Entry now = tree(name).entry(path);
+      if (node.entry().id() != now.id() || node.entry().type() != now.type()) {
+        int mode = node.entry().attributes().mode();
+        replaced.add(path + " " + Modes.withExecutable(mode, true));
+        replaced.add(path + " " + Modes.withExecutable(mode, false));
+      }
+    });
     ownedLines.addAll(ownedLines(tree(name)));
-    expected = describe(tree(writer));
+    rememberWriter();
+  }
+
+  private void rememberWriter() {
+    expected = describe(tree(writer), /* modes= */ false);
+    expectedModes = new HashMap<>();
+    tree(writer)
+        .subtree("")
+        .keySet()
+        .forEach(path -> expectedModes.put(path, mode(tree(writer), path)));
+  }
+
+  private static int mode(MemoryTree tree, String path) {
+    return tree.entry(path).attributes().mode() & ~Attributes.FROM_UMASK;
   }
 
   private static Set<String> ownedLines(MemoryTree tree) {
@@ -407,10 +437,21 @@ final class Simulation implements AutoCloseable {
     }
   }
 
+  /// The only change to a device is that an entry takes the mode that the cluster has given it:
+  /// after a save, which changes no permissions, or because it derives from a private entry.
   private void checkWriterUntouched() {
-    if (!concurrent) {
-      assertEquals(expected, describe(tree(writer)), "the only edited tree was modified");
+    if (concurrent) {
+      return;
     }
+    MemoryTree tree = tree(writer);
+    assertEquals(expected, describe(tree, /* modes= */ false), "the only edited tree was modified");
+    expectedModes.forEach((path, mode) -> {
+      int now = mode(tree, path);
+      assertTrue(
+          now == mode
+              || (tree.isDisk && (now == (mode & 0700) || replaced.contains(path + " " + now))),
+          () -> "the only edited tree was modified: mode of " + path);
+    });
   }
 
   private void checkInvariants() throws IOException {
@@ -419,7 +460,9 @@ final class Simulation implements AutoCloseable {
       log(client, "is checked");
       client.disk.cutPower(0);
 
-      assertEquals(describe(cluster), describe(client.disk), "the trees differ");
+      // Entries that meet without a base keep different modes rather than widen access.
+      boolean modes = !concurrent || sites;
+      assertEquals(describe(cluster, modes), describe(client.disk, modes), "the trees differ");
       long traffic = client.remote.traffic;
       assertEquals(List.of(), client.pair.sync(Scan.FULL).problems(), "problems remain");
       assertEquals(0, changes, "a further pass made changes");
@@ -434,15 +477,11 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /// Omits modes after concurrent edits on disks: entries that meet without a base keep different
-  /// modes rather than widen access.
-  private Map<String, String> describe(MemoryTree tree) {
+  private Map<String, String> describe(MemoryTree tree, boolean modes) {
     Map<String, String> contents = tree.contents();
     contents.replaceAll((path, content) ->
         (sites ? tree.entry(path).attributes().metadata().owner() : "")
-            + (concurrent && !sites
-                ? ""
-                : Integer.toOctalString(tree.entry(path).attributes().mode()))
+            + (modes ? Integer.toOctalString(mode(tree, path)) : "")
             + " "
             + (content.length() < 99 ? content.replace("\n", "") : content.hashCode()));
     return contents;

@@ -226,7 +226,7 @@ class ForeignDiskTest {
         d/revived f 751
         d/saved f 751
         e d 775
-        e/moved f 751
+        e/moved f 700
         e/new f 644
         e/private f 600
         link l 777
