@@ -136,6 +136,36 @@ final class DownloadedContentTest {
     assertEquals("file", run(bob, "ls -a @/bobs"));
   }
 
+  @Test
+  void anOldCopyOfAFolderRevivesNothing() throws IOException {
+    for (String name :
+        List.of("deleted", "gone/file", "replaced", "edited", "same-size", "unseen")) {
+      write(alice, "mine/" + name, name);
+    }
+    run(alice, "sync mine @/mine");
+    copy(alice, "mine", "old");
+    run(alice, "rm -r @/mine/deleted @/mine/gone @/mine/edited");
+    write(alice, "mine/replaced", "newer");
+    write(alice, "mine/added", "added");
+    run(alice, "sync mine @/mine");
+    run(alice, "rm @/mine/unseen");
+    write(alice, "old/edited", "EDITED");
+    write(alice, "old/same-size", "SAME-SIZE");
+    write(alice, "old/new", "new");
+
+    alice.run(List.of("sync", "old", remote + "/mine"));
+    run(alice, "get -r @/mine result");
+    Commands.run(
+        "diff", "-r", "-x", ".skerry-sync", alice.home() + "/old", alice.home() + "/result");
+    List<String> contents = new ArrayList<>();
+    for (String path : run(alice, "find @/mine -mindepth 1").lines().toList()) {
+      contents.add(alice.succeed("cat", path));
+    }
+    assertEquals(
+        List.of("EDITED", "SAME-SIZE", "added", "new", "newer", "same-size"),
+        contents.stream().sorted().toList());
+  }
+
   /// Returns which of the settings and the hook of alice's repository name a command.
   private List<String> commandsIn(String repository) throws IOException {
     List<String> found = new ArrayList<>();

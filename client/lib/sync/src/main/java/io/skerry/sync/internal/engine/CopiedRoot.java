@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.engine;
 
 import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.plan.Entries;
 import io.skerry.sync.internal.plan.Item;
@@ -24,15 +25,28 @@ final class CopiedRoot {
   static void markUnverified(SyncState state, String directory) throws IOException {
     for (Map.Entry<String, Entries> child : state.children(directory).entrySet()) {
       Entry old = child.getValue().local();
-      Entry marked =
-          new Entry(
-              old.type(), UNVERIFIED, 0, old.size(), old.attributes(), old.detail(), old.digest());
       state.put(
-          child.getKey(), child.getValue().with(Side.LOCAL, marked), state.content(child.getKey()));
+          child.getKey(),
+          unverified(child.getValue(), old.attributes()),
+          state.content(child.getKey()));
       if (old.isDirectory()) {
         markUnverified(state, child.getKey());
       }
     }
+  }
+
+  /// Returns a base that holds only if the folder has exactly this content: no file is newer.
+  static Entries guessed(Entries base) {
+    Attributes attributes = base.local().attributes();
+    return unverified(
+        base, base.local().isFile() ? attributes.withMtime(Long.MAX_VALUE) : attributes);
+  }
+
+  private static Entries unverified(Entries base, Attributes attributes) {
+    Entry old = base.local();
+    return base.with(
+        Side.LOCAL,
+        new Entry(old.type(), UNVERIFIED, 0, old.size(), attributes, old.detail(), old.digest()));
   }
 
   private static boolean isUnverified(Item item) {

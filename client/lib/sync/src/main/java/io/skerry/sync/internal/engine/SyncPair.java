@@ -130,6 +130,9 @@ public final class SyncPair implements SyncLoop.Target {
       checkReplacement(roots);
       String known = state.properties(GROUP).getOrDefault(ROOTS, "");
       boolean usable = (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
+      if (!usable) {
+        olderCopy(known, roots).store(empty);
+      }
       return new Pass(
               usable ? pair : pair.withState(empty),
               listener,
@@ -335,7 +338,12 @@ public final class SyncPair implements SyncLoop.Target {
     checkReplacement(roots);
     String known = state.properties(GROUP).getOrDefault(ROOTS, "");
     if (!(roots.equals(known) || isCopy(known, roots)) || pair.isRolledBack()) {
-      if (!known.isEmpty()) {
+      OlderCopy copy = olderCopy(known, roots);
+      if (!copy.isEmpty()) {
+        listener.notice(
+            "the folder was restored from a backup or is an old copy; applying the changes"
+                + " since then, and uploading any files that were never synchronized");
+      } else if (!known.isEmpty()) {
         listener.notice("one side was replaced or restored from a backup; " + UNION);
       } else if (!pair.local().list("").isEmpty() && !pair.remote().list("").isEmpty()) {
         listener.notice("there is no record of an earlier sync; " + UNION);
@@ -343,6 +351,7 @@ public final class SyncPair implements SyncLoop.Target {
       state.update(() -> {
         ExposureGuard.clearBase(state);
         Restrictions.relocate(state);
+        copy.store(state);
         state.setProperty(GROUP, ROOTS, roots);
       });
     } else if (!roots.equals(known)) {
@@ -361,6 +370,10 @@ public final class SyncPair implements SyncLoop.Target {
   /// Returns whether only the local root differs, and is one that carries the base with it.
   private boolean isCopy(String known, String roots) {
     return pair.local().isHashing() && remoteRoot(known).equals(remoteRoot(roots));
+  }
+
+  private OlderCopy olderCopy(String known, String roots) throws IOException {
+    return isCopy(known, roots) ? OlderCopy.recognize(pair) : OlderCopy.unrelated();
   }
 
   private void finish(Map<String, String> stored, String selection, SyncReport report)

@@ -167,6 +167,16 @@ public final class SyncState implements Closeable {
     return selectBase("parent = ?", key(directory));
   }
 
+  /// Returns the bases that each path had before its latest changes, newest first.
+  public Map<String, List<Entries>> formerBases() throws IOException {
+    Map<String, List<Entries>> result = new HashMap<>();
+    for (RecordCodec value : select(HISTORY, "history ORDER BY id DESC")) {
+      Row row = Row.read(value);
+      result.computeIfAbsent(row.path(), path -> new ArrayList<>()).add(row.entries());
+    }
+    return result;
+  }
+
   /// Returns the paths in the base that are named like conflict copies.
   public Set<String> conflictCopies() throws IOException {
     return selectBase("conflict = 1").keySet();
