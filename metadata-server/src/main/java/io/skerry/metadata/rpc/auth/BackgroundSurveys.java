@@ -57,7 +57,6 @@ final class BackgroundSurveys implements TreeSurvey.Source {
       TreeSurvey survey = start;
       do {
         survey = replica.readApplied(survey::step);
-        Thread.yield();
       } while (!replica.readApplied(survey::isFinished));
       finished.put(key, survey);
     } catch (RuntimeException e) {
