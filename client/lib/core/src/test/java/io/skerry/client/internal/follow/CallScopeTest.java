@@ -41,6 +41,7 @@ class CallScopeTest {
       for (Method method : part.getMethods()) {
         assertTrue(
             method.getExceptionTypes().length == 0
+                || method.getName().equals("received") // spans all namespaces, like the path "/"
                 || (method.getParameterCount() > 0
                     && known.contains(method.getParameterTypes()[0])),
             method::toString);
