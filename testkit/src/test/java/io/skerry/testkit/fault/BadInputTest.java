@@ -62,7 +62,7 @@ class BadInputTest {
         Case.of(1, "No such file or directory", "ls", "/nowhere"),
         Case.of(1, "No such file or directory", "put", "missing", "/demo/x"),
         Case.of(1, "No such file or directory", "get", "/demo/missing", "x"),
-        Case.of(1, "Permission denied", "--as", "bob", "mkdir", "/demo/b"),
+        Case.of(1, "Permission denied", "--as", "bob", "mkdir", "/demo/d/b"),
         Case.of(1, "no identity \"carol\"", "--as", "carol", "ls", "/demo"),
         Case.of(1, "File exists", "mkdir", "/demo/d"),
         Case.of(1, "File exists (use -f to replace it)", "put", "local", "/demo/d/f"),

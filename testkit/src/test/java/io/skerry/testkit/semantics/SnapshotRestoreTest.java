@@ -253,6 +253,9 @@ class SnapshotRestoreTest {
     files.rename(at("moved"), at("away"), false);
     cli.succeed("rm", "-r", at("deleted"), at("gone"), at("open"));
 
+    cli.succeed("cp", at(".snapshots/s/deleted"), at("copy"));
+    assertTrue(files.stat(at("copy")).isPrivate());
+
     CliRun.Result result = restore("s", "--as", "admin");
     assertEquals(0, result.exitCode(), result::err);
     assertTrue(result.err().contains("snapshot: 6; --reopen"), result::err);

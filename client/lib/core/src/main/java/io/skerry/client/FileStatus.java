@@ -31,7 +31,8 @@ import java.util.Optional;
 ///   mode bits; 0 without one
 /// @param isPrivate whether the owner deliberately gave the owning group and others no permission.
 ///   Shares and links of the directories above do not apply to a private entry, and its copies must
-///   be private too. An owner-only mode that a umask caused does not count
+///   be private too. An owner-only mode that a umask caused does not count. A version, or an entry
+///   in a snapshot, is private also if the present entry is
 /// @param fromUmask whether a umask made the entry owner-only. Inside a share, `mode` then shows
 ///   read permission for the group
 /// @param hasShares whether the entry itself is shared, as opposed to a directory above it

@@ -25,7 +25,9 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
         .setType(io.skerry.proto.rpc.FileType.forNumber(inode.type().number()))
         .setMode(mode)
         .setFromUmask(Privacy.isShownByLocation(inode))
-        .setPrivateWithAcl(inode.extras().acl() != 0 && Privacy.isPrivate(state, inode))
+        .setPrivateWithAcl(
+            (inode.extras().acl() != 0 && Privacy.isPrivate(state, inode))
+                || (!caller.isMirror() && Privacy.hasBecomePrivate(state, inode)))
         .setHasShares(caller.link().isEmpty() && !caller.active(inode.sharing().grants()).isEmpty())
         .setUid(inode.ownership().uid())
         .setGid(inode.ownership().gid())

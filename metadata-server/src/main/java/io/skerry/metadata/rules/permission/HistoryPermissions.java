@@ -350,6 +350,10 @@ public final class HistoryPermissions {
 
   /// Returns the inode's latest permissions and location, with no links if it was deleted.
   public Optional<Inode> present(int namespace, InodeId id) {
+    return present(state, namespace, id);
+  }
+
+  static Optional<Inode> present(StateReader state, int namespace, InodeId id) {
     Optional<Inode> live = state.forHistory().get(Inode.key(namespace, id));
     if (live.isPresent() && live.get().links() > 0) {
       return live;

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.InodeId;
 import java.util.List;
 
 /// The one rule for privacy (ADR 0047): an entry is private if its owner deliberately gave the
@@ -23,6 +24,15 @@ public final class Privacy {
 
   private static boolean isPrivate(StateReader state, Inode inode, List<Acl.Entry> acl) {
     return isPrivate(inode.ownership(), acl) && !UnconvertedEntries.isShared(state, inode, acl);
+  }
+
+  /// Returns whether a version, or an entry in a snapshot, belongs to one that is private now or
+  /// was when it was deleted. What derives from it must then be private too.
+  public static boolean hasBecomePrivate(StateReader state, Inode inode) {
+    return !inode.id().isLive()
+        && HistoryPermissions.present(state, inode.namespace(), new InodeId(inode.id().number()))
+            .filter(it -> isPrivate(state.forHistory(), it))
+            .isPresent();
   }
 
   /// Named ACL entries admit their own users and groups, and leave the entry private for the rest.

@@ -25,7 +25,7 @@ public record Restrictions(boolean isPrivate, List<Acl.Entry> exclusions) {
     boolean isPrivate = Privacy.isPrivate(state, inode);
     int mask = isPrivate ? Permissions.ALL : inode.ownership().mode() >> 3;
     return new Restrictions(
-        isPrivate,
+        isPrivate || Privacy.hasBecomePrivate(state, inode),
         acl(state, inode).stream()
             .filter(it -> it.tag().isNamed() && (it.permissions() & mask & Permissions.READ) == 0)
             .toList());

@@ -1,9 +1,8 @@
 package io.skerry.transfer.restore;
 
 import io.skerry.client.FileStatus;
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.InodePath;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.store.Location;
 import java.util.Optional;
 
@@ -16,9 +15,9 @@ record KeptPrivacy(RestoreContext context, RestoreListener listener) {
   FileStatus apply(Location target, FileStatus source, Optional<FileStatus> live)
       throws SkerryException {
     if (context.access() != SnapshotRestore.Access.KEEP_PRIVATE
-        || source.isPrivate()
         || source.isSymbolicLink()
-        || !isPrivateNow(target, source, live)) {
+        || !isPrivateNow(source, live)
+        || Restrictions.of(context.attributes(source)).isPrivate()) {
       return source;
     }
     listener.keptPrivate(target.path());
@@ -46,21 +45,9 @@ record KeptPrivacy(RestoreContext context, RestoreListener listener) {
         source.aclId());
   }
 
-  /// Considers the entry's successor, and the entry itself if it has been moved or deleted.
-  private boolean isPrivateNow(Location target, FileStatus source, Optional<FileStatus> live)
-      throws SkerryException {
-    if (live.filter(it -> it.isPrivate() && it.type() == source.type()).isPresent()) {
-      return true;
-    }
-    long original = RestoreContext.inodeNumber(source);
-    try {
-      return live.filter(it -> it.inode() == original).isEmpty()
-          && context.files().stat(InodePath.of(target.path(), original)).isPrivate();
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.PERMISSION_DENIED) {
-        return false;
-      }
-      throw e;
-    }
+  /// The server calls an entry of a snapshot private also if it has become so since.
+  private static boolean isPrivateNow(FileStatus source, Optional<FileStatus> live) {
+    return source.isPrivate()
+        || live.filter(it -> it.isPrivate() && it.type() == source.type()).isPresent();
   }
 }
