@@ -20,8 +20,8 @@ import io.skerry.metadata.model.history.Successor;
 import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.GenerationReader;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.GenerationReader;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -72,7 +72,7 @@ final class HistoryChecks {
         "cannot be found from its namespace");
     for (String name : names) {
       context.require(
-          RestorePoints.snapshotByName(context.state(), row.namespace(), new Name(name))
+          RestorePointLookup.snapshotByName(context.state(), row.namespace(), new Name(name))
               .isPresent(),
           subject,
           "lacks its snapshot " + name);
@@ -203,7 +203,7 @@ final class HistoryChecks {
   }
 
   private Optional<RestorePoint> point(int namespace, long generation) {
-    return RestorePoints.find(context.state(), namespace, generation);
+    return RestorePointLookup.find(context.state(), namespace, generation);
   }
 
   private boolean exists(Row row) {

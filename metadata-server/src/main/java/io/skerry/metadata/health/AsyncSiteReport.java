@@ -6,7 +6,7 @@ import io.skerry.metadata.maintenance.repair.SiteBacklog;
 import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.HealthNotice;
@@ -71,7 +71,7 @@ public final class AsyncSiteReport {
   /// Returns the asynchronous sites of one namespace, given the state of its metadata group.
   public static List<AsyncSiteStatus> of(
       StateReader state, RootGroupSnapshot root, Namespace namespace, long nowMillis) {
-    List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace.id());
+    List<Snapshot> snapshots = RestorePointLookup.snapshots(state, namespace.id());
     List<AsyncSiteStatus> sites = new ArrayList<>();
     for (String site : namespace.policy().asyncSites()) {
       SiteBacklog.Size size = new SiteBacklog(state, namespace, site).measure(MAX_CHUNKS);

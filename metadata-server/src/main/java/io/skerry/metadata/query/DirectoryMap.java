@@ -3,8 +3,8 @@ package io.skerry.metadata.query;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.rules.history.GenerationReader;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.GenerationReader;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -57,7 +57,7 @@ public final class DirectoryMap {
     this.recoveryPoint =
         Optional.of(snapshot)
             .filter(link.snapshots().names()::contains)
-            .flatMap(it -> RestorePoints.snapshotByName(live, link.namespace(), new Name(it)))
+            .flatMap(it -> RestorePointLookup.snapshotByName(live, link.namespace(), new Name(it)))
             .map(it -> new GenerationReader(live, it));
   }
 

@@ -3,7 +3,7 @@ package io.skerry.metadata.query;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -3,7 +3,7 @@ package io.skerry.metadata.query;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -21,6 +21,6 @@ public record ListSnapshots(Caller caller, int namespace) {
       Inode root = state.require(Inode.key(namespace, InodeId.ROOT), ErrorCode.STALE);
       Permissions.require(state, caller, root, Permissions.READ | Permissions.EXECUTE);
     }
-    return RestorePoints.snapshots(state, namespace).reversed();
+    return RestorePointLookup.snapshots(state, namespace).reversed();
   }
 }

@@ -8,7 +8,7 @@ import io.skerry.metadata.model.history.DeletedDentry;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -70,7 +70,7 @@ public record ListVersionedNames(
           directories.stream().map(it -> new VersionName(it.id(), name)).toList();
       List<FileVersion> versions =
           names.stream()
-              .flatMap(it -> RestorePoints.versions(state, target.namespace(), it))
+              .flatMap(it -> RestorePointLookup.versions(state, target.namespace(), it))
               .sorted(Comparator.comparingLong(FileVersion::generation).reversed())
               .toList();
       examined += versions.size();

@@ -2,7 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.FileVersion;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.permission.Caller;
@@ -49,7 +49,7 @@ public record ListVersions(Caller caller, FileTarget target) {
     int count = VersionRetention.policy(state, target.namespace()).count();
     Map<Integer, Integer> perAuthor = new TreeMap<>();
     path.names().stream()
-        .flatMap(name -> RestorePoints.versions(state, target.namespace(), name))
+        .flatMap(name -> RestorePointLookup.versions(state, target.namespace(), name))
         .distinct()
         .sorted(Comparator.comparingLong(FileVersion::generation).reversed())
         .flatMap(version ->
@@ -82,7 +82,7 @@ public record ListVersions(Caller caller, FileTarget target) {
 
   static Optional<Entry> readable(
       StateReader state, HistoryPermissions permissions, FileVersion version) {
-    Inode file = RestorePoints.inodeOf(state, version);
+    Inode file = RestorePointLookup.inodeOf(state, version);
     return permissions
         .present(file.namespace(), file.id())
         .filter(_ -> permissions.isAllowed(version, file, Permissions.READ))

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;

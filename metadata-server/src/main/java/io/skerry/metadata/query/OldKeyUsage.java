@@ -17,7 +17,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.rules.chunk.FileKeys;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -116,7 +116,7 @@ public record OldKeyUsage(StateReader state, Reencryption progress) {
     RowRange<HistoryRow> all = HistoryRow.of(Extent.of(progress.namespace()));
     List<HistoryRow> page =
         state.scan(after.map(it -> all.after(it.historyKey())).orElse(all), HISTORY_PAGE);
-    List<Snapshot> candidates = RestorePoints.snapshots(state, progress.namespace());
+    List<Snapshot> candidates = RestorePointLookup.snapshots(state, progress.namespace());
     Set<String> snapshots = new TreeSet<>();
     Set<String> versions = new TreeSet<>();
     boolean found = false;

@@ -12,7 +12,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.StoredCopies;
 import io.skerry.metadata.rules.extent.ExtentSearch;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;

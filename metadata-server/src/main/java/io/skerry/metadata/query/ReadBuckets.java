@@ -4,7 +4,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.object.BucketName;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BucketNamespace;

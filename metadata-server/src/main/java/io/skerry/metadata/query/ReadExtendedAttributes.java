@@ -2,7 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.path.FileTarget;

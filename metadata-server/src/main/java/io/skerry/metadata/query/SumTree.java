@@ -1,7 +1,7 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;

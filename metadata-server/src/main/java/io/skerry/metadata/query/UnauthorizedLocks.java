@@ -8,7 +8,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
 import io.skerry.metadata.model.session.Session;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;

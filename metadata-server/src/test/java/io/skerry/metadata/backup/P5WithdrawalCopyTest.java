@@ -179,7 +179,13 @@ class P5WithdrawalCopyTest {
         };
     if (live.run(command).equals(Outcome.rejected(ErrorCode.NO_DATA, ""))
         && live.store().get(User.key(user)).isPresent()) {
-      String parent = own.isEmpty() || random.nextBoolean() ? "" : pick(random, own).id();
+      // Only devices and sessions create credentials.
+      List<Credential> parents =
+          own.stream()
+              .filter(
+                  it -> it.kind() == CredentialKind.DEVICE || it.kind() == CredentialKind.SESSION)
+              .toList();
+      String parent = parents.isEmpty() || random.nextBoolean() ? "" : pick(random, parents).id();
       var _ = live.add(user, pick(random, List.of(CredentialKind.values())), parent);
     }
   }

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 public record HistoryFixture(MetadataFixture fixture) {
   public Snapshot snapshot(String name) {
     run(state -> RestorePoints.createSnapshot(state, NAMESPACE, new Name(name), "test", 0));
-    return RestorePoints.newestSnapshot(fixture.store(), NAMESPACE).orElseThrow();
+    return RestorePointLookup.newestSnapshot(fixture.store(), NAMESPACE).orElseThrow();
   }
 
   public FileVersion version(String path) {

@@ -198,7 +198,7 @@ final class SingleReplicaTest {
       var _ = time.advance(Duration.ofMinutes(1));
       long entries = root.lastLogIndex() + data.lastLogIndex();
 
-      assertEquals(new SimulatedExecutor.Counts(1_116, 60), time.advance(Duration.ofMinutes(1)));
+      assertEquals(new SimulatedExecutor.Counts(1_134, 60), time.advance(Duration.ofMinutes(1)));
       assertEquals(entries, root.lastLogIndex() + data.lastLogIndex());
 
       commitAndNotify(data, mapWithBackfillingMember());
@@ -264,7 +264,9 @@ final class SingleReplicaTest {
   /// Returns a cluster map with a higher version than the root group's, so that it is not
   /// overwritten.
   @Test
-  void linkSurvivesTheReplacementOfItsFileButNotItsAbsence() throws Exception {
+  void unboundLinkSurvivesTheReplacementOfItsFileButNotItsAbsence() throws Exception {
+    String file = "1";
+    String kept = "2";
     InstantSource clock = InstantSource.system();
     GroupReplica root = startLeader(settings(0, "skerry-test"));
     RootGroupCache rows = new RootGroupCache(root, clock);
@@ -274,9 +276,10 @@ final class SingleReplicaTest {
       ImportClusterMap map = MetadataFixture.clusterMapImport(1);
       commit(data, map);
       put(root, map.namespaces().getFirst());
-      put(root, link("kept", Optional.empty(), Credential.NEVER));
-      put(root, link("expired", Optional.empty(), 1));
-      put(root, link("file", Optional.of(new Name("a")), Credential.NEVER));
+      put(data, new Counter(Counter.Kind.LINKS_BOUND, map.namespaces().getFirst().id(), 0));
+      put(root, link(kept, Optional.empty(), Credential.NEVER));
+      put(root, link("e", Optional.empty(), 1));
+      put(root, link(file, Optional.of(new Name("a")), Credential.NEVER));
       var none = new AllocationRequest(0, 0, 0, List.of(), 0);
       Command create = new MetadataFixture().create(MetadataFixture.ALICE, "a", 0644, none);
       LinkMonitor monitor = new LinkMonitor(groups, rows, clock);
@@ -287,13 +290,12 @@ final class SingleReplicaTest {
       commit(data, new Unlink(1, MetadataFixture.ALICE, MetadataFixture.at("a")));
       monitor.step();
       assertEquals(
-          List.of("file", "kept"),
-          rows.current().links("demo").stream().map(Credential::id).toList());
+          List.of(file, kept), rows.current().links("demo").stream().map(Credential::id).toList());
 
       monitor.step();
       assertEquals(
-          List.of("kept"), rows.current().links("demo").stream().map(Credential::id).toList());
-      assertTrue(rows.current().isCredentialRevoked("file"));
+          List.of(kept), rows.current().links("demo").stream().map(Credential::id).toList());
+      assertTrue(rows.current().isCredentialRevoked(file));
     }
   }
 

@@ -39,11 +39,7 @@ final class ModelClones {
     ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.check(!c.target().names().isEmpty(), ALREADY_EXISTS);
     ModelNode node = tree.create(c.caller(), c.target(), FileType.REGULAR, c.mode(), outcome);
-    int group = source.mode >> 3 & source.acl.getOrDefault("owning-group", 7);
-    if (((group | source.mode) & 7) == 0 && !source.fromUmask) {
-      node.fromUmask = false;
-      node.mode &= ~077; // the copy of a private file is private
-    }
+    ModelRestrictions.of(source).applyTo(c.caller(), node);
     copyData(node, source, ModelTree.requireSuccess(outcome).ids().get(2));
   }
 
@@ -111,11 +107,14 @@ final class ModelClones {
     }
     int bits = node.type == FileType.REGULAR ? node.mode & 01777 : node.mode;
     Mode mode = link ? Mode.of(0777) : new Mode(bits & (~077 | group << 3 | other), c.umask());
-    if (node.fromUmask && (node.mode & 077) == 0 && node.acl.isEmpty()) {
-      mode = new Mode(mode.bits() | 044, c.umask() | 044);
+    if ((mode.bits() & 077) == 0 && !ModelRestrictions.of(node).isPrivate()) {
+      mode = new Mode(mode.bits() | 040, c.umask() | 040);
     }
     ModelNode cloned = tree.addNode(c.caller(), location, node.type, mode, id);
     cloned.linkTarget = node.linkTarget;
+    if (!node.acl.isEmpty()) {
+      ModelRestrictions.of(node).applyTo(c.caller(), cloned);
+    }
     return cloned;
   }
 }

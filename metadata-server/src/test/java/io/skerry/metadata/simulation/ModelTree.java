@@ -263,6 +263,7 @@ final class ModelTree {
     ModelRules.check(source.parents.size() == 1 && source.deletedTreeLinks == 0, INVALID_ARGUMENT);
     ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.checkRemovable(c.caller(), location.directory(), source);
+    ModelRestrictions.of(source).applyTo(c.caller(), file);
     file.append(source.bytes);
     source.bytes = new long[0];
     source.version++;

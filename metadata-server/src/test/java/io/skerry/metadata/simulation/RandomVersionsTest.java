@@ -30,8 +30,8 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.Successor;
 import io.skerry.metadata.model.history.VersionName;
-import io.skerry.metadata.rules.history.GenerationReader;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.GenerationReader;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -128,7 +128,7 @@ final class RandomVersionsTest {
           file.id() + "-" + file.version(), store.scanAll(Extent.of(NAMESPACE, file.id())));
     }
     for (FileVersion version : store.all(FileVersion.class)) {
-      Inode file = RestorePoints.inodeOf(store, version);
+      Inode file = RestorePointLookup.inodeOf(store, version);
       assertEquals(
           contents.get(file.id() + "-" + file.version()),
           new GenerationReader(store, version).scanAll(Extent.of(NAMESPACE, file.id())));

@@ -22,7 +22,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
-import io.skerry.metadata.rules.history.GenerationReader;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.WriteDelegationId;

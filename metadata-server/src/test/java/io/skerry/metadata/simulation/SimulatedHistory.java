@@ -22,7 +22,8 @@ import io.skerry.metadata.model.history.DeletedRestorePoint;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.model.history.Snapshot;
-import io.skerry.metadata.rules.history.GenerationReader;
+import io.skerry.metadata.rules.generation.GenerationReader;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.Caller;
@@ -125,7 +126,7 @@ final class SimulatedHistory {
     for (FileVersion version : policy ? store.all(FileVersion.class) : List.<FileVersion>of()) {
       if (!contents.containsKey(version.generation())) {
         ModelNode node = model.nodes.get(version.inode().value());
-        if (node != null && node.version == RestorePoints.inodeOf(store, version).version()) {
+        if (node != null && node.version == RestorePointLookup.inodeOf(store, version).version()) {
           contents.put(version.generation(), node.bytes.clone());
         }
       }
@@ -207,7 +208,7 @@ final class SimulatedHistory {
     if (policy && point instanceof FileVersion version) {
       assertArrayEquals(
           contents.get(point.generation()),
-          past.bytes(RestorePoints.inodeOf(store, version)),
+          past.bytes(RestorePointLookup.inodeOf(store, version)),
           point::toString);
     } else {
       past.assertMatches(Objects.requireNonNull(copies.get(point.generation())));

@@ -50,7 +50,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;

@@ -29,7 +29,7 @@ import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.UploadPart;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.store.Pack;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
@@ -341,7 +341,7 @@ final class StateCheck {
     for (HistoryRow row : store.all(HistoryRow.class)) {
       if (row.value().orElse(null) instanceof Inode past
           && past.links() > 0
-          && RestorePoints.find(store, namespace, row.generation()).isPresent()) {
+          && RestorePointLookup.find(store, namespace, row.generation()).isPresent()) {
         assertEquals(
             store.get(past.key()).filter(it -> it.links() > 0).isEmpty(),
             store.get(Tombstone.key(namespace, past.id())).isPresent(),

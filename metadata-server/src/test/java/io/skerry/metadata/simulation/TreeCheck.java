@@ -10,7 +10,7 @@ import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.ModeOrigin;
-import io.skerry.metadata.rules.history.GenerationReader;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.permission.Caller;
@@ -67,7 +68,9 @@ public record DeleteNamespace(long nowNanos, Caller caller, int namespace, boole
             .withErasureRule(Optional.empty()));
     state.put(new Counter(Counter.Kind.OLDEST_KEY_VERSION, id, row.keyVersion() + 1L));
     state.delete(Counter.key(Counter.Kind.TRANSCODE_REMAINING, id));
-    RestorePoints.snapshots(state, id).reversed().forEach(it -> RestorePoints.delete(state, it));
+    RestorePointLookup.snapshots(state, id)
+        .reversed()
+        .forEach(it -> RestorePoints.delete(state, it));
     state.delete(
         Counter.key(Counter.Kind.OBJECT_VERSION, id)); // ends versioning in all directories
     new Inodes(state, nowNanos).detach(state.get(Inode.key(id, InodeId.ROOT)).orElseThrow());

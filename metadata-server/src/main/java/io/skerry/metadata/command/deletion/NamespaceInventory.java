@@ -7,7 +7,7 @@ import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.cluster.Namespaces;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -35,7 +35,7 @@ public record NamespaceInventory(
   /// @param state the namespace's data group
   public static NamespaceInventory of(StateReader state, int id) throws RejectedException {
     Namespaces.requireNotDeleted(state, id);
-    List<Snapshot> all = RestorePoints.snapshots(state, id);
+    List<Snapshot> all = RestorePointLookup.snapshots(state, id);
     long snapshots =
         all.stream().filter(it -> !it.schedule().equals(SiteSnapshot.SCHEDULE)).count();
     long versions = state.counter(Counter.Kind.FILE_VERSIONS, id);

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Acls;
@@ -14,7 +14,7 @@ import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -181,7 +181,7 @@ final class TreeCopy {
     int bits = original.ownership().mode() & (~077 | group << 3 | other) & ~setId;
     // What is owner-only without being private does not become private.
     return (bits & 077) == 0 && !Privacy.isPrivate(state, original)
-        ? new Mode(bits | 044, command.umask() | 044)
+        ? new Mode(bits | 040, command.umask() | 040)
         : new Mode(bits, command.umask());
   }
 

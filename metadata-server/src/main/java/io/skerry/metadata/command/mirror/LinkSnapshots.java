@@ -5,6 +5,7 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -36,7 +37,7 @@ final class LinkSnapshots {
     if (!NAME.matcher(name).matches()) {
       throw invalid("Invalid name for a mirror snapshot");
     }
-    if (RestorePoints.snapshotByName(state, link.namespace(), new Name(name)).isPresent()) {
+    if (RestorePointLookup.snapshotByName(state, link.namespace(), new Name(name)).isPresent()) {
       throw alreadyExists("Snapshot \"" + name + "\" already exists");
     }
     Snapshot taken =
@@ -50,7 +51,7 @@ final class LinkSnapshots {
   void retain(Optional<MirrorRecoveryPoint> point, List<String> retained) throws RejectedException {
     for (String name : link.snapshots().names()) {
       if (!retained.contains(name) && point.filter(it -> it.snapshot().equals(name)).isEmpty()) {
-        RestorePoints.snapshotByName(state, link.namespace(), new Name(name))
+        RestorePointLookup.snapshotByName(state, link.namespace(), new Name(name))
             .ifPresent(it -> RestorePoints.delete(state, it));
         names.remove(name);
       }

@@ -5,6 +5,7 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -78,7 +79,7 @@ public record RecordHandover(long nowNanos, UpdateMirror update) implements Clie
     Name name = new Name("failover-" + TIME.format(Instant.ofEpochMilli(at)));
     Optional<MirrorRecoveryPoint> point = link.snapshots().recoveryPoint();
     if (point.isEmpty()
-        || RestorePoints.snapshotByName(state, link.namespace(), name).isPresent()) {
+        || RestorePointLookup.snapshotByName(state, link.namespace(), name).isPresent()) {
       return Optional.empty();
     }
     String creator = update.access().caller().principal();

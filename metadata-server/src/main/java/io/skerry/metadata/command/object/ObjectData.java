@@ -6,7 +6,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.object.PendingRestrictions;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 

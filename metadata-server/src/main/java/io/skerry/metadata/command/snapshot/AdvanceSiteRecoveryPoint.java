@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -39,7 +40,8 @@ public record AdvanceSiteRecoveryPoint(
         Stream.concat(promote.stream(), delete.stream())
                 .anyMatch(it -> !state.get(it.key()).equals(Optional.of(it)))
             || Stream.concat(promote.map(SiteSnapshot::promotedName).stream(), take.stream())
-                .anyMatch(it -> RestorePoints.snapshotByName(state, namespace, it).isPresent());
+                .anyMatch(
+                    it -> RestorePointLookup.snapshotByName(state, namespace, it).isPresent());
     if (stale || Namespaces.isDeleted(state, namespace)) {
       return Outcome.done();
     }

@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -34,14 +35,14 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
-    for (Snapshot snapshot : RestorePoints.snapshots(state, namespace)) {
+    for (Snapshot snapshot : RestorePointLookup.snapshots(state, namespace)) {
       if (hasExpiredLock(snapshot)) {
         RestorePoints.update(state, snapshot.withLockedUntil(0));
       }
     }
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
       takeIfDue(state, row, schedule);
-      List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace);
+      List<Snapshot> snapshots = RestorePointLookup.snapshots(state, namespace);
       for (Snapshot snapshot :
           surplus(state, snapshots, schedule, schedule.retainedCount(row.history()))) {
         RestorePoints.delete(state, snapshot);
@@ -72,7 +73,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
     List<Snapshot> snapshots =
         SnapshotRules.countOwn(state, namespace) == 0
             ? List.of()
-            : RestorePoints.snapshots(state, namespace);
+            : RestorePointLookup.snapshots(state, namespace);
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
       if (canTake(state, row, schedule)
           || !surplus(state, snapshots, schedule, schedule.retainedCount(row.history()))
@@ -93,7 +94,8 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
 
   private Optional<String> refusal(StateReader state, Namespace row, SnapshotSchedule schedule) {
     int kept = schedule.retainedCount(row.history()) - 1;
-    int replaced = surplus(state, RestorePoints.snapshots(state, namespace), schedule, kept).size();
+    int replaced =
+        surplus(state, RestorePointLookup.snapshots(state, namespace), schedule, kept).size();
     try {
       SnapshotRules.requireCapacity(state, row, replaced);
       return Optional.empty();
@@ -116,7 +118,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
             ? row.replicaSchedule().orElse(HistoryPolicy.NONE)
             : row.history();
     return schedule.retainedCount(active) > 0
-        && RestorePoints.snapshotByName(state, namespace, name(state, schedule)).isEmpty();
+        && RestorePointLookup.snapshotByName(state, namespace, name(state, schedule)).isEmpty();
   }
 
   private Name name(StateReader state, SnapshotSchedule schedule) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -110,7 +111,7 @@ public record SnapshotCopies(Overlay state, Mirror link, long nowNanos) {
   }
 
   private List<Snapshot> all() {
-    return RestorePoints.snapshots(state, link.namespace());
+    return RestorePointLookup.snapshots(state, link.namespace());
   }
 
   private static boolean matches(SnapshotOriginal original, Snapshot snapshot) {
@@ -135,7 +136,7 @@ public record SnapshotCopies(Overlay state, Mirror link, long nowNanos) {
     }
     Name name = new Name(original.name());
     if ((original.name().endsWith(MaintainSnapshots.REPLICA_SUFFIX) && schedule.isPresent())
-        || RestorePoints.snapshotByName(state, link.namespace(), name).isPresent()) {
+        || RestorePointLookup.snapshotByName(state, link.namespace(), name).isPresent()) {
       name = new Name(original.alternativeName());
     }
     SnapshotRules.requireAvailable(state, link.namespace(), name, schedule);

@@ -11,7 +11,7 @@ import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -65,7 +65,7 @@ final class SnapshotRules {
   /// Returns a snapshot that users may change.
   static Snapshot require(StateReader state, int namespace, Name name) throws RejectedException {
     Snapshot snapshot =
-        RestorePoints.snapshotByName(state, namespace, name)
+        RestorePointLookup.snapshotByName(state, namespace, name)
             .orElseThrow(() -> notFound("No such snapshot: \"" + name + '"'));
     if (snapshot.schedule().equals(Mirror.SNAPSHOT_SCHEDULE)) {
       throw notPermitted(
@@ -113,7 +113,7 @@ final class SnapshotRules {
         rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
       }
     }
-    if (RestorePoints.snapshotByName(state, namespace, name).isPresent()) {
+    if (RestorePointLookup.snapshotByName(state, namespace, name).isPresent()) {
       throw alreadyExists("Snapshot \"" + name + "\" already exists");
     }
   }
@@ -154,7 +154,7 @@ final class SnapshotRules {
 
   /// Returns the number of snapshots that have a counterpart at another side of a mirror.
   static long countCopied(StateReader state, int namespace) {
-    return RestorePoints.snapshots(state, namespace).stream()
+    return RestorePointLookup.snapshots(state, namespace).stream()
         .filter(it -> !it.links().isEmpty())
         .count();
   }

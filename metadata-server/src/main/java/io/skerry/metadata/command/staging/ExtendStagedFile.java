@@ -10,7 +10,7 @@ import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -123,7 +123,7 @@ public record ExtendStagedFile(
     InodeId id = original.id();
     InodeId liveId =
         id.view() == InodeId.FILE_VERSION_VIEW
-            ? RestorePoints.version(state, namespace(), id.number()).orElseThrow().inode()
+            ? RestorePointLookup.version(state, namespace(), id.number()).orElseThrow().inode()
             : id.inView(InodeId.LIVE_VIEW);
     state
         .get(Inode.key(namespace(), liveId))

@@ -9,7 +9,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.StoragePressure;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayDeque;
@@ -135,8 +135,8 @@ final class HistoryEvictionPlanner {
   private List<Item> versions() {
     List<Item> items = new ArrayList<>();
     for (FileVersion version :
-        RestorePoints.versions(state, RestorePointIndex.versions(namespace.id()), MAX_ITEMS)) {
-      Inode then = RestorePoints.inodeOf(state, version);
+        RestorePointLookup.versions(state, RestorePointIndex.versions(namespace.id()), MAX_ITEMS)) {
+      Inode then = RestorePointLookup.inodeOf(state, version);
       boolean shared =
           state
               .get(Inode.key(namespace.id(), version.inode()))

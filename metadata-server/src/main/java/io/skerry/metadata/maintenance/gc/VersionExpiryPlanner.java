@@ -11,7 +11,7 @@ import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.VersionPolicy;
@@ -76,9 +76,9 @@ final class VersionExpiryPlanner {
   }
 
   private List<Long> expired(StateReader state, Namespace settings, Optional<Instant> now) {
-    List<FileVersion> page = RestorePoints.versions(state, oldest, VERSIONS_PER_STEP);
+    List<FileVersion> page = RestorePointLookup.versions(state, oldest, VERSIONS_PER_STEP);
     if (page.isEmpty() && Namespaces.isDeleted(state, namespace)) {
-      return RestorePoints.versions(
+      return RestorePointLookup.versions(
               state, RestorePointIndex.permanentVersions(namespace), VERSIONS_PER_STEP)
           .stream()
           .map(FileVersion::generation)
@@ -110,7 +110,7 @@ final class VersionExpiryPlanner {
     awaited = Optional.empty();
     int selected = 0;
     while (settings.history().isExceededBy(bytes, rows) && selected < page.size()) {
-      long size = RestorePoints.inodeOf(state, page.get(selected++)).size();
+      long size = RestorePointLookup.inodeOf(state, page.get(selected++)).size();
       bytes -= Math.min(bytes, size);
       rows -= 2 + size / settings.policy().chunkBytes(); // the inode and its extents
     }

@@ -9,7 +9,7 @@ import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public final class SiteRecoveryPoints {
   }
 
   private static List<Snapshot> managed(StateReader state, Namespace namespace) {
-    return RestorePoints.snapshots(state, namespace.id()).stream()
+    return RestorePointLookup.snapshots(state, namespace.id()).stream()
         .filter(it -> it.schedule().equals(SiteSnapshot.SCHEDULE) && !it.isLocked())
         .toList();
   }
@@ -108,7 +108,7 @@ public final class SiteRecoveryPoints {
     boolean changed =
         Stream.of(SiteSnapshot.values())
             .map(kind -> kind.nameAt(site, version))
-            .allMatch(name -> RestorePoints.snapshotByName(state, namespace, name).isEmpty());
+            .allMatch(name -> RestorePointLookup.snapshotByName(state, namespace, name).isEmpty());
     Optional<Name> take =
         changed && (pending.isEmpty() || promote.isPresent())
             ? Optional.of(SiteSnapshot.PENDING.nameAt(site, version))

@@ -2,7 +2,7 @@ package io.skerry.metadata.query.diff;
 
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;

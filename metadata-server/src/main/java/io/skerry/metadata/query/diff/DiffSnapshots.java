@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.history.Snapshot;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -96,7 +96,7 @@ public record DiffSnapshots(
   }
 
   private Snapshot snapshot(StateReader state, Name name) throws RejectedException {
-    return RestorePoints.snapshotByName(state, namespace, name)
+    return RestorePointLookup.snapshotByName(state, namespace, name)
         .orElseThrow(() -> RejectedException.notFound("No such snapshot: \"" + name + '"'));
   }
 

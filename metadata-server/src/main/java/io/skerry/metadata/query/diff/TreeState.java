@@ -9,7 +9,7 @@ import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.diff.DiffCursor.Link;
-import io.skerry.metadata.rules.history.GenerationReader;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.object.ObjectMetadata;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.object.KeyHistory;
 import io.skerry.metadata.rules.object.ObjectPath;
 import io.skerry.metadata.rules.object.ObjectStatus;

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.ObjectAttributes.DirectoryKind;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.object.KeyDirectory;
 import io.skerry.metadata.rules.object.KeyHistory;
 import io.skerry.metadata.rules.object.ObjectPath;

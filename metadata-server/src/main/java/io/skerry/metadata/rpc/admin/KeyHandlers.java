@@ -17,7 +17,7 @@ import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
 import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
@@ -117,7 +117,7 @@ public final class KeyHandlers implements BindableService {
             .group(namespace.group())
             .orElseThrow(() -> RpcException.retry("the metadata group is still starting"));
     for (Snapshot snapshot :
-        calls.scan(replica, view -> RestorePoints.snapshots(view, namespace.id()))) {
+        calls.scan(replica, view -> RestorePointLookup.snapshots(view, namespace.id()))) {
       if (snapshot.isLocked()) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,

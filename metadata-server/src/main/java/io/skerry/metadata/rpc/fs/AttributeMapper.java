@@ -7,7 +7,7 @@ import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.permission.AclRules;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.proto.rpc.AclEntry;
 import io.skerry.proto.rpc.EntryAttributesInfo;
 import io.skerry.proto.rpc.ExtendedAttributeInfo;

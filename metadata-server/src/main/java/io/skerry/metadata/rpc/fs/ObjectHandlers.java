@@ -42,7 +42,7 @@ import io.skerry.metadata.rules.object.ObjectStatus;
 import io.skerry.metadata.rules.object.ObjectTarget;
 import io.skerry.metadata.rules.object.WrittenObject;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.AbortUploadRequest;

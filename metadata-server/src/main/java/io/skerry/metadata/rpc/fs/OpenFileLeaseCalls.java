@@ -15,7 +15,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.chunk.FileKeys;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;

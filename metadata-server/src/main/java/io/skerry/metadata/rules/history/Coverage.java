@@ -8,6 +8,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.Comparator;
@@ -37,13 +38,16 @@ public final class Coverage {
   /// Considers all restore points of a namespace.
   public static Coverage of(StateReader state, int namespace) {
     return new Coverage(
-        state, namespace, Long.MAX_VALUE, RestorePoints.newestSnapshot(state, namespace));
+        state, namespace, Long.MAX_VALUE, RestorePointLookup.newestSnapshot(state, namespace));
   }
 
   /// Considers the restore points older than a generation.
   public static Coverage before(StateReader state, int namespace, long generation) {
     return new Coverage(
-        state, namespace, generation, RestorePoints.snapshotBefore(state, namespace, generation));
+        state,
+        namespace,
+        generation,
+        RestorePointLookup.snapshotBefore(state, namespace, generation));
   }
 
   /// Returns the newest restore point that covers the inode that owns a key.

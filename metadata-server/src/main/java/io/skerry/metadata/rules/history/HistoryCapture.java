@@ -6,6 +6,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.RestorePoint;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -117,6 +118,6 @@ public final class HistoryCapture {
   /// A later row belongs to a deleted restore point and serves the earlier ones until reclaimed.
   private boolean hasRowAfter(RowKey<?> key, long generation) {
     return overlay.counter(Counter.Kind.DELETED_RESTORE_POINTS, namespace) > 0
-        && HistoryTables.first(overlay, key, generation + 1).isPresent();
+        && GenerationReader.firstRow(overlay, key, generation + 1).isPresent();
   }
 }

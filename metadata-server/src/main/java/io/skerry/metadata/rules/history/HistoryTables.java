@@ -2,7 +2,6 @@ package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
@@ -10,9 +9,9 @@ import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.Tombstone;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
@@ -51,7 +50,7 @@ final class HistoryTables {
     } else if (row.original().table() == Table.INODE) {
       state
           .get(Tombstone.key(row.namespace(), new InodeId(HistoryRow.inodeOf(row.original()))))
-          .filter(_ -> first(state, row.original(), 0).isEmpty())
+          .filter(_ -> GenerationReader.firstRow(state, row.original(), 0).isEmpty())
           .ifPresent(it -> deleteTombstone(state, it.last()));
     }
   }
@@ -65,11 +64,6 @@ final class HistoryTables {
     } else if (value instanceof Inode inode) {
       releaseAcls(state, inode);
     }
-  }
-
-  /// Returns a key's first history row at or after a generation.
-  static Optional<HistoryRow> first(StateReader state, RowKey<?> key, long generation) {
-    return state.scan(HistoryRow.from(key, generation), 1).stream().findFirst();
   }
 
   static void insertTombstone(Overlay state, Inode last) {

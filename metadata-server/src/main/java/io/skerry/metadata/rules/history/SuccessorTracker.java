@@ -13,6 +13,7 @@ import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.history.Successor;
 import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -134,7 +135,7 @@ public final class SuccessorTracker {
   private boolean preserve(VersionName name) {
     Optional<Dentry> entry = state.get(name.dentryKey(namespace));
     Optional<Snapshot> snapshot =
-        RestorePoints.newestSnapshot(state, namespace)
+        RestorePointLookup.newestSnapshot(state, namespace)
             .filter(it ->
                 it.covers(name.directory().value()) && entry.filter(it::canContain).isPresent());
     snapshot.ifPresent(it ->

@@ -1,4 +1,4 @@
-/// Snapshots and file versions: capturing, reading and reclaiming earlier values of rows.
+/// Snapshots and file versions: capturing and reclaiming earlier values of rows.
 @NullMarked
 package io.skerry.metadata.rules.history;
 

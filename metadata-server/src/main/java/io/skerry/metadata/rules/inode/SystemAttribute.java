@@ -8,7 +8,7 @@ import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.ObjectAttributes.DirectoryKind;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -95,7 +95,7 @@ public final class SystemAttribute {
     return failover(state, caller, inode.namespace())
         .flatMap(it -> it.snapshots().recoveryPoint())
         .flatMap(it ->
-            RestorePoints.snapshotByName(
+            RestorePointLookup.snapshotByName(
                 state.forHistory(), inode.namespace(), new Name(it.snapshot())))
         .filter(it -> it.view() == inode.id().view())
         .isPresent();

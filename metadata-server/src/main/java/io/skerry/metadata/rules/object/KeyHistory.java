@@ -6,7 +6,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.object.DeleteMarker;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.StateReader;
 import java.util.Comparator;
 import java.util.List;
@@ -119,7 +119,7 @@ public record KeyHistory(
     SortedMap<Long, Entry> entries = new TreeMap<>(Comparator.reverseOrder());
     for (VersionName name : newest < 0 ? List.<VersionName>of() : names) {
       for (FileVersion row :
-          RestorePoints.versions(
+          RestorePointLookup.versions(
               state, RestorePointIndex.objectVersions(namespace, name, newest), limit)) {
         entries.putIfAbsent(row.object().orElseThrow().sequence(), new Noncurrent(row, name));
       }
@@ -134,7 +134,7 @@ public record KeyHistory(
   public Optional<Inode> content(Entry entry) {
     return switch (entry) {
       case Current it -> Optional.of(it.file());
-      case Noncurrent it -> Optional.of(RestorePoints.inodeOf(state, it.row()));
+      case Noncurrent it -> Optional.of(RestorePointLookup.inodeOf(state, it.row()));
       case Marker _ -> Optional.empty();
     };
   }
@@ -146,7 +146,7 @@ public record KeyHistory(
         && current
             .filter(
                 it -> it.id().equals(row.inode()) && it.object().version().equals(entry.version()))
-            .filter(it -> it.version() == RestorePoints.inodeOf(state, row).version())
+            .filter(it -> it.version() == RestorePointLookup.inodeOf(state, row).version())
             .isPresent();
   }
 }

@@ -14,7 +14,7 @@ import io.skerry.metadata.model.object.DeleteMarker;
 import io.skerry.metadata.model.object.ObjectMetadata;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.inode.ImplicitDirectories;
 import io.skerry.metadata.rules.inode.Inodes;

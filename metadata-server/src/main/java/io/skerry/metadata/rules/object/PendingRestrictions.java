@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.object;
 
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 

@@ -6,7 +6,7 @@ import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;

@@ -3,7 +3,7 @@ package io.skerry.metadata.rules.path;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.model.history.VersionName;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.permission.Ancestry;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;

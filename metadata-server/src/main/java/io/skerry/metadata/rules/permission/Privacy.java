@@ -3,7 +3,7 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ModeOrigin;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;

@@ -6,7 +6,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.file.Share;
 import io.skerry.metadata.model.file.Sharing;
-import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.PosixId;

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.object.DeleteMarker;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
@@ -104,14 +105,14 @@ public final class VersionRetention {
   /// Returns the version that has the same content as `file`, which exists after a rename.
   static Optional<FileVersion> versionOf(Overlay state, Inode file) {
     return state.scan(FileVersion.of(file.namespace(), file.id()), 1).stream()
-        .filter(it -> RestorePoints.inodeOf(state, it).version() == file.version())
+        .filter(it -> RestorePointLookup.inodeOf(state, it).version() == file.version())
         .findFirst();
   }
 
   /// Deletes the versions with these generations, where they still exist.
   public void delete(List<Long> generations) {
     for (long generation : generations) {
-      RestorePoints.version(state, namespace, generation)
+      RestorePointLookup.version(state, namespace, generation)
           .ifPresent(it -> removeNames(it, _ -> true));
     }
     prune();
@@ -129,7 +130,7 @@ public final class VersionRetention {
         continue;
       }
       Predicate<FileVersion> removable = removable(caller, name);
-      for (FileVersion version : RestorePoints.versions(state, namespace, name).toList()) {
+      for (FileVersion version : RestorePointLookup.versions(state, namespace, name).toList()) {
         found++;
         if (removed < MAX_REMOVED && removable.test(version)) {
           // Permission at a former name does not extend to where the file was moved.
@@ -198,12 +199,12 @@ public final class VersionRetention {
   /// could purge only there, and those that would displace versions that the caller cannot purge.
   List<FileVersion> movable(Caller caller, Inode file, VersionName from, VersionName to) {
     Set<Integer> protectedAuthors =
-        RestorePoints.versions(state, namespace, to)
+        RestorePointLookup.versions(state, namespace, to)
             .filter(removable(caller, to).negate())
             .filter(it -> it.author() != caller.uid() && !it.inode().equals(file.id()))
             .map(FileVersion::author)
             .collect(Collectors.toCollection(TreeSet::new));
-    return RestorePoints.versions(state, namespace, from)
+    return RestorePointLookup.versions(state, namespace, from)
         .filter(it -> !it.isPermanent())
         .filter(removable(caller, from).or(it -> it.inode().equals(file.id())))
         .filter(it -> !protectedAuthors.contains(it.author()))
@@ -218,7 +219,7 @@ public final class VersionRetention {
     if (directory.isEmpty() || canRemoveAll(caller, directory.get())) {
       return _ -> true;
     }
-    return it -> canRemove(caller, directory.get(), RestorePoints.inodeOf(state, it));
+    return it -> canRemove(caller, directory.get(), RestorePointLookup.inodeOf(state, it));
   }
 
   /// Returns whether the caller may remove the entries of a directory regardless of their owners.
@@ -238,7 +239,7 @@ public final class VersionRetention {
       List<DeletedDentry> children = state.scan(DeletedDentry.of(namespace, id.value()), PAGE);
       children.forEach(directories::discard);
       List<FileVersion> versions =
-          RestorePoints.versions(state, RestorePointIndex.versions(namespace, id), PAGE);
+          RestorePointLookup.versions(state, RestorePointIndex.versions(namespace, id), PAGE);
       for (FileVersion version : new LinkedHashSet<>(versions)) {
         // A file that was moved out of the directory keeps its history, even once it is deleted.
         boolean movedOut = !version.names().getLast().directory().equals(id);

@@ -37,7 +37,7 @@ import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
@@ -162,7 +162,7 @@ class MirrorCommandsTest {
   }
 
   private List<String> snapshots() {
-    return RestorePoints.snapshots(fixture.store(), NAMESPACE).stream()
+    return RestorePointLookup.snapshots(fixture.store(), NAMESPACE).stream()
         .map(it -> it.name().value())
         .toList();
   }
@@ -385,7 +385,8 @@ class MirrorCommandsTest {
     history.reclaim();
     assertEquals(List.of("mirror-99", "own"), snapshots());
     assertEquals(
-        Optional.of(own), RestorePoints.snapshotByView(fixture.store(), NAMESPACE, own.view()));
+        Optional.of(own),
+        RestorePointLookup.snapshotByView(fixture.store(), NAMESPACE, own.view()));
     assertEquals(1, fixture.store().counter(Counter.Kind.HISTORY_ROWS, NAMESPACE));
     assertEquals("[]", fsck());
     put(

@@ -33,7 +33,7 @@ import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.query.DirectoryMap;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -175,7 +175,7 @@ class ReplicaRulesTest {
   }
 
   private List<String> snapshots() {
-    return RestorePoints.snapshots(fixture.store(), NAMESPACE).reversed().stream()
+    return RestorePointLookup.snapshots(fixture.store(), NAMESPACE).reversed().stream()
         .map(it -> it.name().value())
         .filter(it -> !it.startsWith(Mirror.SNAPSHOT_PREFIX))
         .toList();
@@ -281,7 +281,8 @@ class ReplicaRulesTest {
     follow();
     assertEquals(List.of("own", "locked"), snapshots());
     Snapshot locked =
-        RestorePoints.snapshotByName(fixture.store(), NAMESPACE, new Name("locked")).orElseThrow();
+        RestorePointLookup.snapshotByName(fixture.store(), NAMESPACE, new Name("locked"))
+            .orElseThrow();
     assertEquals(List.of(2L, 900L), List.of(locked.createdNanos(), locked.lockedUntilMillis()));
   }
 

@@ -18,7 +18,7 @@ import io.skerry.metadata.health.NamespaceActivityReport;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.health.HealthNotice;
@@ -65,7 +65,7 @@ class SnapshotCommandsTest {
   }
 
   private List<Snapshot> snapshots() {
-    return RestorePoints.snapshots(fixture.store(), NAMESPACE).reversed();
+    return RestorePointLookup.snapshots(fixture.store(), NAMESPACE).reversed();
   }
 
   private void assertNames(String... expected) {

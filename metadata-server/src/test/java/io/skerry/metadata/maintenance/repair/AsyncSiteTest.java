@@ -30,7 +30,7 @@ import io.skerry.metadata.model.history.SiteSnapshot;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
-import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
@@ -169,7 +169,7 @@ class AsyncSiteTest {
     assertEquals(List.of(1L), advance());
     confirm(1, second);
     assertEquals(List.of(2L), advance());
-    assertEquals(1, RestorePoints.snapshots(state, NAMESPACE).size());
+    assertEquals(1, RestorePointLookup.snapshots(state, NAMESPACE).size());
     assertEquals(List.of(), SiteRecoveryPoints.plan(state, fixture.tick()));
     assertRefused("reserved", new CreateSnapshot(0, ADMIN, NAMESPACE, new Name("auto-site-b-9")));
   }
@@ -199,7 +199,7 @@ class AsyncSiteTest {
     assertEquals(List.of(1L), advance());
     confirm(3, chunk);
     advance();
-    assertEquals(List.of(), RestorePoints.snapshots(state, NAMESPACE));
+    assertEquals(List.of(), RestorePointLookup.snapshots(state, NAMESPACE));
   }
 
   @Test
@@ -218,7 +218,7 @@ class AsyncSiteTest {
   private List<Long> advance() {
     SiteRecoveryPoints.plan(state, fixture.tick()).forEach(fixture::runOk);
     return SiteSnapshot.RECOVERY_POINT
-        .select(RestorePoints.snapshots(state, NAMESPACE), "b")
+        .select(RestorePointLookup.snapshots(state, NAMESPACE), "b")
         .stream()
         .map(Snapshot::generation)
         .toList();

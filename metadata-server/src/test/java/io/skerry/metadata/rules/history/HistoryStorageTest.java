@@ -53,6 +53,7 @@ import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.state.Change;

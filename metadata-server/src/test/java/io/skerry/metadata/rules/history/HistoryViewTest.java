@@ -41,6 +41,7 @@ import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.ReadExtendedAttributes;
 import io.skerry.metadata.query.SumTree;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.generation.HistoryView;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Mode;

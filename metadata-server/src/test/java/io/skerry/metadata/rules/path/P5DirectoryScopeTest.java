@@ -58,7 +58,7 @@ import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.metadata.rules.permission.Restrictions;
+import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;

@@ -204,7 +204,7 @@ final class P5ShareByLocationTest {
     files.share(ALICE, "team", CAROL, WRITER);
     for (Caller user : List.of(ALICE, CAROL)) {
       var query = new ListTrash(files.as(user), NAMESPACE, "", Long.MAX_VALUE, 10);
-      assertEquals(user == ALICE ? 1 : 0, query.execute(fixture.store()).entries().size());
+      assertEquals(user.equals(ALICE) ? 1 : 0, query.execute(fixture.store()).entries().size());
     }
   }
 

@@ -115,6 +115,19 @@ class P5PrivacyTest extends TwoClientFixture {
       device.sync();
     }
 
+    private void copy(SimulatedClient device, String path, String fresh, String content)
+        throws IOException {
+      device.disk.write(path, content);
+      device.sync();
+      device.disk.write(fresh, content);
+      files.put(fresh, !fresh.startsWith("vault/") && isSecret(path));
+      device.sync();
+      device.disk.write(fresh, content + " edited");
+      if (fresh.startsWith("vault/")) {
+        files.put(fresh, Modes.isPrivate(cluster.entry(fresh).attributes().mode()));
+      }
+    }
+
     void act(SimulatedClient device, int action, String path, String fresh) throws IOException {
       MemoryTree disk = device.disk;
       String content = "line " + counter;
@@ -139,17 +152,7 @@ class P5PrivacyTest extends TwoClientFixture {
           files.remove(path);
           disk.rename(path, fresh);
         }
-        case 7 -> {
-          disk.write(path, content);
-          device.sync();
-          disk.write(fresh, content);
-          files.put(fresh, !fresh.startsWith("vault/") && isSecret(path));
-          device.sync();
-          disk.write(fresh, content + " edited");
-          if (fresh.startsWith("vault/")) {
-            files.put(fresh, Modes.isPrivate(cluster.entry(fresh).attributes().mode()));
-          }
-        }
+        case 7 -> copy(device, path, fresh, content);
         case 8 -> {
           cluster.write(path, content + " elsewhere");
           save(disk, path, content, 0666 & ~disk.umask);

@@ -1,8 +1,13 @@
-package io.skerry.metadata.rules.permission;
+package io.skerry.metadata.rules.share;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.permission.AclRules;
+import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.Privacy;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;

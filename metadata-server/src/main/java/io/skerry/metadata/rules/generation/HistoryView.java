@@ -1,4 +1,4 @@
-package io.skerry.metadata.rules.history;
+package io.skerry.metadata.rules.generation;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
@@ -97,7 +97,7 @@ public final class HistoryView implements StateReader {
     InodeId id = new InodeId(HistoryRow.inodeOf(prefix));
     if (id.equals(DIRECTORY) && range.table() == Table.DENTRY) {
       return (List<R>)
-          RestorePoints.snapshots(forHistory(), namespace).stream()
+          RestorePointLookup.snapshots(forHistory(), namespace).stream()
               .map(HistoryView::entry)
               .filter(entry -> range.contains(entry.key().bytes()))
               .sorted(Comparator.comparing(Dentry::name))
@@ -137,11 +137,12 @@ public final class HistoryView implements StateReader {
         new Name(
             new String(bytes, PREFIX_BYTES, bytes.length - PREFIX_BYTES, StandardCharsets.UTF_8));
     if (!VERSION_NAME.matcher(name.value()).matches()) {
-      return RestorePoints.snapshotByName(forHistory(), namespace, name).map(HistoryView::entry);
+      return RestorePointLookup.snapshotByName(forHistory(), namespace, name)
+          .map(HistoryView::entry);
     }
     InodeId generation = new InodeId(Long.parseLong(name.value().substring(1)));
     InodeId file = generation.inView(InodeId.FILE_VERSION_VIEW);
-    return RestorePoints.version(forHistory(), namespace, generation.value())
+    return RestorePointLookup.version(forHistory(), namespace, generation.value())
         .map(_ -> new Dentry(namespace, DIRECTORY, name, file, FileType.REGULAR));
   }
 
@@ -154,7 +155,7 @@ public final class HistoryView implements StateReader {
         FileType.DIRECTORY,
         new Inode.Ownership(
             root.ownership().uid(), root.ownership().gid(), root.ownership().mode() & 0555),
-        RestorePoints.newestSnapshot(forHistory(), namespace)
+        RestorePointLookup.newestSnapshot(forHistory(), namespace)
             .map(newest -> Inode.Times.allAt(newest.createdNanos()))
             .orElse(root.times()),
         /* size= */ 0,
@@ -178,9 +179,9 @@ public final class HistoryView implements StateReader {
 
   private Optional<Source> source(int namespace, InodeId id) {
     return id.view() == InodeId.FILE_VERSION_VIEW
-        ? RestorePoints.version(forHistory(), namespace, id.number())
+        ? RestorePointLookup.version(forHistory(), namespace, id.number())
             .map(version -> new Source(version, id, version.inode().value()))
-        : RestorePoints.snapshotByView(forHistory(), namespace, id.view())
+        : RestorePointLookup.snapshotByView(forHistory(), namespace, id.view())
             .map(snapshot -> new Source(snapshot, id, id.number()));
   }
 

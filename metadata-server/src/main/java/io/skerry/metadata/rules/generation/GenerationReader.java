@@ -1,4 +1,4 @@
-package io.skerry.metadata.rules.history;
+package io.skerry.metadata.rules.generation;
 
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -25,7 +25,7 @@ public final class GenerationReader implements StateReader {
 
   public GenerationReader(StateReader live, int namespace, long generation) {
     this.live = live;
-    this.point = RestorePoints.find(live, namespace, generation);
+    this.point = RestorePointLookup.find(live, namespace, generation);
   }
 
   /// @param point a restore point that exists in `live`
@@ -44,7 +44,7 @@ public final class GenerationReader implements StateReader {
       return Optional.empty();
     }
     RestorePoint at = point.orElseThrow();
-    return HistoryTables.first(live, key, at.generation())
+    return firstRow(live, key, at.generation())
         .map(row -> (Optional<R>) row.value())
         .orElseGet(() -> live.get(key))
         .filter(at::canContain);
@@ -83,5 +83,10 @@ public final class GenerationReader implements StateReader {
     return point.isPresent()
         && point.get().namespace() == HistoryRow.namespaceOf(key)
         && point.get().covers(HistoryRow.inodeOf(key));
+  }
+
+  /// Returns a key's first history row at or after a generation.
+  public static Optional<HistoryRow> firstRow(StateReader state, RowKey<?> key, long generation) {
+    return state.scan(HistoryRow.from(key, generation), 1).stream().findFirst();
   }
 }

@@ -1,4 +1,4 @@
-package io.skerry.metadata.rules.history;
+package io.skerry.metadata.rules.generation;
 
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
