@@ -39,7 +39,7 @@ final class ModelClones {
     ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.check(!c.target().names().isEmpty(), ALREADY_EXISTS);
     ModelNode node = tree.create(c.caller(), c.target(), FileType.REGULAR, c.mode(), outcome);
-    ModelRestrictions.of(source).applyTo(c.caller(), node);
+    ModelRestrictions.of(source).applyTo(node);
     copyData(node, source, ModelTree.requireSuccess(outcome).ids().get(2));
   }
 
@@ -113,7 +113,7 @@ final class ModelClones {
     ModelNode cloned = tree.addNode(c.caller(), location, node.type, mode, id);
     cloned.linkTarget = node.linkTarget;
     if (!node.acl.isEmpty()) {
-      ModelRestrictions.of(node).applyTo(c.caller(), cloned);
+      ModelRestrictions.of(node).applyTo(cloned);
     }
     return cloned;
   }

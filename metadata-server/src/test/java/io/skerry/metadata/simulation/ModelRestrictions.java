@@ -1,8 +1,5 @@
 package io.skerry.metadata.simulation;
 
-import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
-
-import io.skerry.metadata.rules.permission.Caller;
 import java.util.List;
 
 /// What a copy inherits from its source in the reference model.
@@ -20,12 +17,15 @@ record ModelRestrictions(boolean isPrivate, List<String> excluded) {
             .toList());
   }
 
-  void applyTo(Caller caller, ModelNode node) {
+  boolean holdFor(ModelNode node) {
     ModelRestrictions own = of(node);
-    if (isPrivate ? own.isPrivate : own.excluded.containsAll(excluded)) {
+    return isPrivate ? own.isPrivate : own.excluded.containsAll(excluded);
+  }
+
+  void applyTo(ModelNode node) {
+    if (holdFor(node)) {
       return;
     }
-    ModelRules.check(ModelRules.owns(caller, node), NOT_PERMITTED);
     for (String subject : excluded) {
       node.acl.putIfAbsent("owning-group", node.mode >> 3 & 7);
       node.acl.put(subject, 0);

@@ -263,13 +263,16 @@ final class ModelTree {
     ModelRules.check(source.parents.size() == 1 && source.deletedTreeLinks == 0, INVALID_ARGUMENT);
     ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.checkRemovable(c.caller(), location.directory(), source);
-    ModelRestrictions.of(source).applyTo(c.caller(), file);
+    ModelRestrictions restrictions = ModelRestrictions.of(source);
+    ModelRules.check(
+        restrictions.holdFor(file) || ModelRules.owns(c.caller(), file), NOT_PERMITTED);
     file.append(source.bytes);
     source.bytes = new long[0];
     source.version++;
     removeLink(location);
     file.version++;
     file.mode = ModelRules.modeAfterWrite(c.caller(), file);
+    restrictions.applyTo(file);
   }
 
   private void rename(Rename c, Outcome outcome) {

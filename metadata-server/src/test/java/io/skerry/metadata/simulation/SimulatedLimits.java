@@ -117,7 +117,12 @@ final class SimulatedLimits {
       runOk(setNamespaceQuota(Quota.NONE));
       return;
     }
-    Growth growth = growths.get(random.nextInt(growths.size()));
+    // Few commands add bytes below a directory quota, so each of them is used for that limit.
+    Growth growth =
+        growths.stream()
+            .filter(it -> it.limit() == OutcomeCoverage.Limit.DIRECTORY_BYTES)
+            .findFirst()
+            .orElse(growths.get(random.nextInt(growths.size())));
     // A limit of 0 means unlimited, and a quota cannot be set on a deleted directory.
     if (growth.used() > 1
         && leader.execute(growth.allowing(growth.used() - 1)) instanceof Outcome.Done) {

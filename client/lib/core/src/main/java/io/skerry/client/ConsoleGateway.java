@@ -58,9 +58,7 @@ public interface ConsoleGateway {
   String unlockLink(String secret, String password, InetAddress visitor) throws SkerryException;
 
   /// Checks a password for a visitor whose address is unknown. All such visitors share one limit.
-  default String unlockLink(String secret, String password) throws SkerryException {
-    return unlockLink(secret, password, InetAddress.getLoopbackAddress());
-  }
+  String unlockLink(String secret, String password) throws SkerryException;
 
   /// Like [#connect], for the visitors of a share link. The client can only stat, list and read.
   ///

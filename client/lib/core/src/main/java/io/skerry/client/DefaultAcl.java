@@ -28,6 +28,11 @@ public record DefaultAcl(List<AclEntry> entries) {
     return creationMode(sourceMode, directory) & ~(withheld | withheld >> 1 | withheld >> 2);
   }
 
+  /// Returns whether `mode` lets others read a source that is more private than its umask made it.
+  public static boolean exposes(int mode, int sourceMode, int umask) {
+    return (mode & READ_BY_OTHERS & ~sourceMode & ~umask) != 0;
+  }
+
   /// Returns the mode and access ACL of an entry that is created with `mode`, as in `acl(5)`.
   public EntryAttributes inherit(int mode) {
     boolean masked = entries.stream().anyMatch(entry -> entry.tag() == Tag.MASK);

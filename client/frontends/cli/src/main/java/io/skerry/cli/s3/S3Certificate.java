@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
         "The file is the ca_bundle of the profiles from skerry s3 key create. Run this command"
             + " again if the gateway has a new certificate, as after a restore.",
     footer = {
+      "  skerry s3 certificate",
       "  aws configure set ca_bundle \"$(skerry s3 certificate)\" --profile skerry",
       "  restic --cacert \"$(skerry s3 certificate)\" snapshots"
     })

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "kept",
     header = "Print the directory with the files that sync has replaced or deleted.",
     description = {"", "They remain there for 30 days, up to 1 GiB in total."},
-    footer = "  ls -R \"$(skerry sync kept notes)\"")
+    footer = {"  skerry sync kept notes", "  ls -R \"$(skerry sync kept notes)\""})
 public final class SyncKept extends FolderSubcommand {
   @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = DIRECTORY_HELP)
   private String directory = ".";

@@ -131,6 +131,11 @@ final class RemoteConsoleGateway implements ConsoleGateway {
   }
 
   @Override
+  public String unlockLink(String secret, String password) throws SkerryException {
+    return unlockLink(secret, password, InetAddress.getLoopbackAddress());
+  }
+
+  @Override
   public String unlockLink(String secret, String password, InetAddress visitor)
       throws SkerryException {
     var request =
