@@ -45,7 +45,7 @@ class P5AccessModelTest {
   private static final List<String> USERS = List.of("ann", "ben", "cyd");
   private static final List<String> DIRECTORIES = List.of("red", "green", "blue");
   private static final int STEPS = Integer.getInteger("skerry.access.steps", 40);
-  private static final long DEFAULT_SEED = 1;
+  private static final long DEFAULT_SEED = 20260101;
 
   @TempDir Path directory = Path.of("");
 
@@ -83,13 +83,12 @@ class P5AccessModelTest {
 
       try (Skerry admin = cluster.connect("restorer")) {
         var restored = new TwoSites.Site("a", cluster, admin);
-        Path link =
-            sites
-                .pair(restored, sites.b(), FrontEnds.NAMESPACE, MirrorPairing.Mode.PUSH)
-                .directory()
-                .path();
+        Path link = mirror(sites, restored, FrontEnds.NAMESPACE);
+        Path buckets = mirror(sites, restored, "s3");
+        TwoSites.runOnce(buckets);
         work(cluster, restored, () -> TwoSites.runOnce(link));
         TwoSites.at(sites.b(), link).failover(false);
+        TwoSites.at(sites.b(), buckets).failover(false);
         apply(AccessModel::recover);
         // This round tells the former primary of its successor, and freezes it.
         assertThrows(IOException.class, () -> TwoSites.runOnce(link));
@@ -103,6 +102,11 @@ class P5AccessModelTest {
     if (seed == DEFAULT_SEED) {
       assertEquals(Set.of(), weakened.keySet(), "no step depended on these rules");
     }
+  }
+
+  private static Path mirror(TwoSites sites, TwoSites.Site primary, String namespace)
+      throws IOException {
+    return sites.pair(primary, sites.b(), namespace, MirrorPairing.Mode.PUSH).directory().path();
   }
 
   private void setUp(TwoSites.Site site) throws IOException {

@@ -146,7 +146,7 @@ class P5SharingTest {
         edit(users.getLast(), directory + "/file");
         FileStatus status = alice.stat(directory + "/file");
         assertEquals(
-            List.of(0666 & ~umask | 040, false), List.of(status.mode(), status.isPrivate()));
+            List.of((0666 & ~umask) | 040, false), List.of(status.mode(), status.isPrivate()));
         users.getLast().rename(directory + "/file", directory + "/moved", false);
         users.getLast().deleteTree(directory);
       }
