@@ -402,7 +402,7 @@ class FilesApiTest {
     try (TestConsole bob = new TestConsole(cluster, "bob")) {
       bob.get("/api/files/list", "path", space.path("private")).expect(403);
       bob.get("/api/files/preview", "path", path).expect(403);
-      bob.upload("/api/files/upload", NEW, "path", space.path("bob")).expect(403);
+      bob.upload("/api/files/upload", NEW, "path", space.path("private/bob")).expect(403);
       bob.upload("/api/files/download", new byte[0], "path", path).expect(403);
       bob.post("/api/snapshots/delete", Map.of("namespace", NAMESPACE, "name", "private"))
           .expect(403);
