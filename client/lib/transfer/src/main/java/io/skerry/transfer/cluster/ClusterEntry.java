@@ -5,6 +5,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.OpenOutcome;
+import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -96,7 +97,11 @@ record ClusterEntry(FileSystem files, FileStatus status, long parentInode) imple
 
   @Override
   public EntryAttributes attributes(Losses omitted) throws IOException {
-    return ClusterStore.attributes(files, PinnedPath.of(status), status);
+    EntryAttributes attributes = ClusterStore.attributes(files, PinnedPath.of(status), status);
+    // An earlier state is private also if the entry has become so since.
+    return status.isHistory() && status.isPrivate()
+        ? Restrictions.PRIVATE.applyTo(attributes)
+        : attributes;
   }
 
   /// Opens this file or, if it was replaced, its successor: many programs save by renaming.

@@ -1,9 +1,12 @@
 package io.skerry.transfer.restore;
 
+import io.skerry.client.AclEntry;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import io.skerry.transfer.store.Location;
+import java.util.List;
 import java.util.Optional;
 
 /// Keeps a restore from opening an entry that has been made private since the snapshot.
@@ -43,6 +46,18 @@ record KeptPrivacy(RestoreContext context, RestoreListener listener) {
         source.hasXattrs(),
         source.holeBytes(),
         source.aclId());
+  }
+
+  /// Returns the attributes that an entry has after `chmod go=`.
+  static EntryAttributes restricted(EntryAttributes attributes) {
+    List<AclEntry> acl =
+        attributes.acl().stream()
+            .map(it ->
+                it.tag() == AclEntry.Tag.MASK || it.tag() == AclEntry.Tag.OTHER
+                    ? new AclEntry(it.tag(), "", 0)
+                    : it)
+            .toList();
+    return Restrictions.PRIVATE.applyTo(attributes.withAcls(acl, attributes.defaultAcl()));
   }
 
   /// The server calls an entry of a snapshot private also if it has become so since.

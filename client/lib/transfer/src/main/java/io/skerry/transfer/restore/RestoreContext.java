@@ -6,7 +6,6 @@ import io.skerry.client.EntrySharing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
-import io.skerry.client.Restrictions;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
@@ -163,7 +162,7 @@ record RestoreContext(
   EntryAttributes attributes(String path, FileStatus entry) throws SkerryException {
     EntryAttributes attributes = ClusterStore.attributes(files, path, entry);
     if (entry.isPrivate() && (entry.mode() & 077) == 0) {
-      attributes = Restrictions.PRIVATE.applyTo(attributes); // see KeptPrivacy
+      attributes = KeptPrivacy.restricted(attributes);
     }
     return restoresSharing()
         ? attributes.withSharing(entry.sharing().or(() -> Optional.of(EntrySharing.NONE)))
