@@ -13,7 +13,7 @@ record ModelRestrictions(boolean isPrivate, List<String> excluded) {
     return new ModelRestrictions(
         isPrivate,
         node.acl.keySet().stream()
-            .filter(it -> it.contains(":") && (node.acl.get(it) & read) == 0)
+            .filter(it -> it.contains(":") && (node.acl.getOrDefault(it, 0) & read) == 0)
             .toList());
   }
 

@@ -158,6 +158,9 @@ class P5AccessModelTest {
         }
         step(site.admin().files());
       }
+      if (!site.cluster().equals(home)) {
+        copyPrivateFile(site.admin().files());
+      }
       checkAll();
     } finally {
       for (FrontEnds user : users.values()) {
@@ -221,6 +224,19 @@ class P5AccessModelTest {
     } else {
       check(change(user, pick(readable), path));
     }
+  }
+
+  /// Few random steps copy a private file to where another member looks, so this one always does.
+  private void copyPrivateFile(FileSystem admin) throws Exception {
+    for (String user : USERS) {
+      if (!model.isMember(user, "red")) {
+        changeShare(admin, "red", user, true);
+      }
+    }
+    of("ann").create(FrontEnds.Kind.LIBRARY, "red/secret", AccessModel.Mode.PRIVATE, "secret");
+    apply(it -> it.create("ann", "red/secret", AccessModel.Mode.PRIVATE, "secret"));
+    of("ann").copy(FrontEnds.Kind.S3, "red/secret", "red/copy");
+    apply(it -> it.copy("ann", "red/secret", "red/copy"));
   }
 
   private void changeShare(FileSystem admin, String name, String user, boolean add)
