@@ -214,11 +214,12 @@ class StandaloneTest {
 
       String health = cli().run(List.of("health")).out();
       assertTrue(health.contains("garbage collection is paused"), health);
-      assertEquals(1, cli().run(List.of("rollback", "acknowledge")).exitCode());
-      for (String command : List.of("namespace grant data user:bob reader", "user revoke bob")) {
-        assertTrue(health.contains("skerry " + command), health);
-        cli().succeed(command.split(" "));
-      }
+      // The client's report has repeated the withdrawals.
+      String namespace = cli().succeed("namespace", "show", "data");
+      assertTrue(namespace.matches("(?s).*bob\\W+reader.*"), namespace);
+      String users = cli().succeed("user", "list");
+      // Bob was never active, so the only time in his row is that of the revocation.
+      assertTrue(users.lines().anyMatch(it -> it.matches("bob .*\\dT\\d.*")), users);
       cli().succeed("rollback", "acknowledge");
       await()
           .atMost(TIMEOUT)
