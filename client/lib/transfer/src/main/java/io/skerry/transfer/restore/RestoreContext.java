@@ -162,7 +162,7 @@ record RestoreContext(
   EntryAttributes attributes(String path, FileStatus entry) throws SkerryException {
     EntryAttributes attributes = ClusterStore.attributes(files, path, entry);
     if (entry.isPrivate() && (entry.mode() & 077) == 0) {
-      attributes = KeptPrivacy.restricted(attributes);
+      attributes = PrivacyGuard.restricted(attributes);
     }
     return restoresSharing()
         ? attributes.withSharing(entry.sharing().or(() -> Optional.of(EntrySharing.NONE)))

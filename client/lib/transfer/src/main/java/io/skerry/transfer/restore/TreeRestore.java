@@ -31,7 +31,7 @@ final class TreeRestore {
   private final RestoreContext context;
   private final FileRestore fileRestore;
   private final RestoreListener listener;
-  private final KeptPrivacy privacy;
+  private final PrivacyGuard privacy;
   private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
   private final Semaphore idleThreads = new Semaphore(THREADS);
   private final Deque<Map.Entry<Directory, ListingMerge>> stack = new ArrayDeque<>();
@@ -62,7 +62,7 @@ final class TreeRestore {
     this.context = context;
     this.fileRestore = fileRestore;
     this.listener = listener;
-    this.privacy = new KeptPrivacy(context, listener);
+    this.privacy = new PrivacyGuard(context, listener);
   }
 
   /// @param sources the entries in the snapshot from its root down to the one to restore

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Keeps a restore from opening an entry that has been made private since the snapshot.
 /// Thread-safe.
-record KeptPrivacy(RestoreContext context, RestoreListener listener) {
+record PrivacyGuard(RestoreContext context, RestoreListener listener) {
   /// Returns the state to restore: `source`, or a private copy of it.
   ///
   /// @param live the entry that has the source's path now
