@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,15 +177,15 @@ class P5CredentialLifetimeTest {
 
   private static void rotateCa(Skerry admin, List<Skerry> clients) throws SkerryException {
     Keys keys = admin.cluster().keys();
-    assertTrue(keys.rotateCa(Duration.ofHours(1)).pendingUsers().contains("gateway/s3"));
+    List<String> connected = List.of("admin", "alice", "gateway/s3", "gateway/console");
+    assertTrue(keys.rotateCa(Duration.ofHours(1)).pendingUsers().containsAll(connected));
     await()
         .atMost(TIMEOUT)
         .until(() -> {
           for (Skerry client : clients) {
             client.cluster().whoAmI();
           }
-          return Stream.of("admin", "alice", "gateway/s3")
-              .noneMatch(keys.ca().pendingUsers()::contains);
+          return connected.stream().noneMatch(keys.ca().pendingUsers()::contains);
         });
     await()
         .atMost(TIMEOUT)
