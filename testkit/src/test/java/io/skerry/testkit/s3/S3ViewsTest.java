@@ -230,6 +230,9 @@ class S3ViewsTest {
         }
       }
       assertEquals(List.of(), keys(bobs, "hidden"));
+      copy(s3, bucket, "hidden/file", "moved/away/file");
+      assertFalse(files.stat(root + "/moved").isPrivate());
+      assertEquals(List.of(), keys(bobs, "moved/"));
       assertTrue(keys(bobs, "").contains("open"));
     }
     copy(s3, bucket, "hidden/file", "hidden/renamed");

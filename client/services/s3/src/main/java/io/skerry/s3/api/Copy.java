@@ -194,7 +194,8 @@ final class Copy {
     if (object.content().isPresent()) {
       String copy = target.directory() + '/' + call.key();
       writer.restrict(
-          new CopiedRestrictions(call.files(), source.directory(), copy).of(sourceKey, object));
+          new CopiedRestrictions(call.files(), source.directory(), target.directory(), copy)
+              .prepare(sourceKey, object));
     }
     if (range.length() > 0) {
       writer.copy(object, range.offset(), range.length());
