@@ -1,5 +1,6 @@
 package io.skerry.testkit.mirror;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
@@ -289,8 +290,13 @@ class SnapshotReplicatorTest {
     assertTrue(message.startsWith("the target is full"), message);
     files.rename(source + "/tree/one", source + "/one", false);
     files.deleteTree(source + "/tree");
-    round(SyncListener.NONE);
-    assertFalse(files.exists(target + "/tree"));
+    // A deleted file frees its inode only once no client can have it open.
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> {
+          round(SyncListener.NONE);
+          return !files.exists(target + "/tree");
+        });
     configure(NamespaceSettings.of(NamespaceSetting.QUOTA_INODES, 100L));
     mirror();
   }
