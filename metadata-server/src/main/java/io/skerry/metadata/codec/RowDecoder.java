@@ -318,7 +318,8 @@ final class RowDecoder {
             r.getLimitBytes() == 0 && r.getLimitInodes() == 0
                 ? InodeExtras.Limits.NONE
                 : new InodeExtras.Limits(r.getLimitBytes(), r.getLimitInodes()),
-            r.hasSharing() ? SharingRows.sharing(r.getSharing()) : Sharing.NONE));
+            r.hasSharing() ? SharingRows.sharing(r.getSharing()) : Sharing.NONE,
+            r.getMovedByOther()));
   }
 
   private static Row dentry(DentryRow r) {

@@ -402,6 +402,7 @@ final class RowEncoder {
         .setLimitInodes(r.extras().limits().inodes())
         .setLayoutVersion(r.extras().layout())
         .setKeyExposed(r.extras().keyExposed())
+        .setMovedByOther(r.extras().movedByOther())
         .setAppends(r.extras().appends().span())
         .setVersionBeforeGap(r.extras().appends().beforeGap())
         .setVersionAfterGap(r.extras().appends().afterGap())

@@ -351,6 +351,7 @@ public final class SampleRows {
                       List.of(1L, -2L)))),
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),
+          INODE.withExtras(INODE.extras().withMovedByOther(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(0, INODE.size() + 1, 7),
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),

@@ -82,6 +82,7 @@ class MountRepositoriesTest extends MountFixture {
     assertEquals("alias hook linked tree", ran(own), output + mount.log());
     try (Skerry colleague = cluster.orElseThrow().connect("bob")) {
       refusesWhatBobChanges(colleague.files(), mount);
+      refusesWhatBobMoves(colleague.files());
     }
     mount("trusting", "trust_repositories");
     assertEquals("bob", ran("cd trusting/team/plain; git x"));
@@ -117,5 +118,21 @@ class MountRepositoriesTest extends MountFixture {
 
     String repair = "cd mnt/team/a; rm .git/config .git/hooks/*; hook .git/hooks/pre-commit again";
     assertEquals("again", ran(repair + "; commit"), output);
+  }
+
+  private void refusesWhatBobMoves(FileSystem bob) throws Exception {
+    String app = TOP + "/team/d/";
+    ran(
+        "cd mnt/team; git init -q --template= d; cd d; mkdir .git/hooks x; hook x/pre-commit moved; sync .");
+    bob.createLink(app + ".git/hooks/pre-commit", app + "x/pre-commit");
+    assertEquals(
+        "", ran("cd mnt/team/d; commit; rm .git/hooks/* x/*; hook x/pre-commit moved; sync ."));
+    bob.rename(app + "x/pre-commit", app + ".git/hooks/pre-commit", false);
+    assertEquals("", ran("cd mnt/team/d; commit; mv .git/hooks/pre-commit x; sync ."));
+    bob.rename(app + "x", app + ".git/hooks", true);
+    assertEquals("", ran("cd mnt/team/d; commit"));
+    ran("cd mnt/team/d; mv .git/hooks x; mv x .git/hooks; sync .");
+    bob.rename(TOP + "/team/d", TOP + "/team/e", false);
+    assertEquals("moved", ran("cd mnt/team/e; commit"), output);
   }
 }

@@ -36,6 +36,8 @@ import java.util.Optional;
 /// @param fromUmask whether a umask made the entry owner-only. Inside a share, `mode` then shows
 ///   read permission for the group
 /// @param hasShares whether the entry itself is shared, as opposed to a directory above it
+/// @param movedByOther whether a user other than the owner or an administrator renamed, linked or
+///   restored the entry to where it is
 /// @param sharing for mirror links; empty for other users than administrators, and instead of
 ///   [EntrySharing#NONE]. A namespace's root has it if the cluster's format level can store it
 public record FileStatus(
@@ -63,6 +65,7 @@ public record FileStatus(
     boolean fromUmask,
     boolean isPrivate,
     boolean hasShares,
+    boolean movedByOther,
     Optional<EntrySharing> sharing) {
   /// Creates a status that is private if its mode is owner-only.
   public FileStatus(
@@ -111,6 +114,7 @@ public record FileStatus(
         aclId,
         false,
         (mode & 077) == 0,
+        false,
         false,
         Optional.empty());
   }

@@ -72,6 +72,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     }
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
+    new MovedTree(state, caller).recordMover(linked.key());
     return Outcome.done(linked.id().value());
   }
 

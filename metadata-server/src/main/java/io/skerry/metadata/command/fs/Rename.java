@@ -72,6 +72,7 @@ public record Rename(
       Sharing.Offer back = tree.move(other, pair.to().directory().id(), pair.from().directory());
       exchange(state, pair);
       tree.offer(other.key(), back);
+      tree.recordMover(other.key());
       versions.keep(moved, from);
       versions.keep(other, to);
     } else {
@@ -79,6 +80,7 @@ public record Rename(
       versions.afterRename(caller, moved, from, to);
     }
     tree.offer(moved.key(), offer);
+    tree.recordMover(moved.key());
     new Saves(state, caller, nowNanos).afterRename(moved.key(), from, to, pair.other());
     return Outcome.done(moved.id().value(), replaced);
   }

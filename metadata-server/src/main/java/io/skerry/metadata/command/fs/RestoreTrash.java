@@ -96,6 +96,9 @@ public record RestoreTrash(
     state.put(restored);
     new Dentries(state, nowNanos).add(directory, slot.name(), restored);
     tree.offer(restored.key(), offer);
+    if (parentChanged || !slot.name().equals(row.name())) {
+      tree.recordMover(restored.key());
+    }
     endWithdrawnAccess(state, restored);
     return Outcome.done(inode.id().value());
   }

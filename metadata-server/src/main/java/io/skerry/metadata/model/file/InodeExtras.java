@@ -19,6 +19,8 @@ package io.skerry.metadata.model.file;
 /// @param object the fields for S3 clients
 /// @param limits those of the directory's own `DirectoryQuota`, repeated here so that snapshots
 ///   record them and mirrors copy them
+/// @param movedByOther whether a user other than the owner or an administrator gave the inode one
+///   of its names
 public record InodeExtras(
     long device,
     long acl,
@@ -34,7 +36,8 @@ public record InodeExtras(
     LastWrite lastWrite,
     ObjectAttributes object,
     Limits limits,
-    Sharing sharing) {
+    Sharing sharing,
+    boolean movedByOther) {
   public static final InodeExtras NONE = of(0, 0, 0);
 
   /// Creates the extras of an inode that has nothing to do with shares.
@@ -68,7 +71,8 @@ public record InodeExtras(
         lastWrite,
         object,
         limits,
-        Sharing.NONE);
+        Sharing.NONE,
+        /* movedByOther= */ false);
   }
 
   /// A directory's quota, where 0 means unlimited.
@@ -97,7 +101,8 @@ public record InodeExtras(
         LastWrite.UNKNOWN,
         ObjectAttributes.NONE,
         Limits.NONE,
-        sharing);
+        sharing,
+        /* movedByOther= */ false);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -145,6 +150,12 @@ public record InodeExtras(
   InodeExtras withSharing(Sharing changed) {
     Copy copy = new Copy();
     copy.sharing = changed;
+    return copy.build();
+  }
+
+  public InodeExtras withMovedByOther(boolean changed) {
+    Copy copy = new Copy();
+    copy.movedByOther = changed;
     return copy.build();
   }
 
@@ -211,6 +222,7 @@ public record InodeExtras(
     ObjectAttributes object = object();
     Limits limits = limits();
     Sharing sharing = sharing();
+    boolean movedByOther = movedByOther();
 
     InodeExtras build() {
       return new InodeExtras(
@@ -228,7 +240,8 @@ public record InodeExtras(
           lastWrite,
           object,
           limits,
-          sharing);
+          sharing,
+          movedByOther);
     }
   }
 }

@@ -25,10 +25,11 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
         .setType(io.skerry.proto.rpc.FileType.forNumber(inode.type().number()))
         .setMode(mode)
         .setFromUmask(Privacy.isShownByLocation(inode))
-        .setPrivateWithAcl(
+        .setPrivateDespiteMode(
             (inode.extras().acl() != 0 && Privacy.isPrivate(state, inode))
                 || (!caller.isMirror() && Privacy.hasBecomePrivate(state, inode)))
         .setHasShares(caller.link().isEmpty() && !caller.active(inode.sharing().grants()).isEmpty())
+        .setMovedByOther(inode.extras().movedByOther())
         .setUid(inode.ownership().uid())
         .setGid(inode.ownership().gid())
         .setOwner(rows.userName(inode.ownership().uid()))

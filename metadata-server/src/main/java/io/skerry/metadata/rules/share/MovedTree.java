@@ -67,6 +67,20 @@ public record MovedTree(Overlay state, Caller caller) {
     }
   }
 
+  /// Records whether an entry has got its new name from a colleague, who could turn the owner's
+  /// script into a Git hook. The owner's rename does not speak for the other names of a file.
+  public void recordMover(RowKey<Inode> moved) {
+    Inode entry = state.get(moved).orElseThrow();
+    boolean earlier = entry.extras().movedByOther();
+    boolean byOther =
+        caller.uid() == entry.ownership().uid()
+            ? earlier && !entry.isDirectory() && entry.links() > 1
+            : earlier || !caller.superuser();
+    if (byOther != earlier && state.hasFormat(FormatLevel.RELEASE_0_2)) {
+      state.put(entry.withExtras(entry.extras().withMovedByOther(byOther)));
+    }
+  }
+
   /// Through a name that stays behind, later edits would remain readable after the member's
   /// removal.
   private boolean hasHardLinks(Inode root) throws RejectedException {

@@ -46,13 +46,19 @@ final class CopiedRepositories {
     for (String path : List.of(source.path(), target)) {
       var position = new RepositoryPath(path, levels -> markers(ancestor(path, levels)));
       if (position.needsCheck(kind)
-          && !new WriteHistory(files).isWrittenBy(caller.uid(), source, source.path())
+          && !isOwn(source)
           && !position.isInert(
               kind, maxBytes -> MountedRepositories.read(files, source, source.path(), maxBytes))) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean isOwn(FileStatus source) throws SkerryException {
+    WriteHistory history = new WriteHistory(files);
+    return history.isWrittenBy(caller.uid(), source, source.path())
+        && !history.isInMovedDirectory(source.path());
   }
 
   /// Returns whether a tree is small enough to be cloned, and [#admits] accepts all its entries.

@@ -61,7 +61,7 @@ public final class MountedRepositories {
       throws IOException {
     String path = position.text();
     if (entry.isSymbolicLink()) {
-      boolean own = entry.uid() == user.uid();
+      boolean own = isOwn(position, entry, address, user);
       entry.linkTarget().filter(it -> own).ifPresent(target -> loaded.addLink(path, target));
       return own;
     }
@@ -93,7 +93,7 @@ public final class MountedRepositories {
   private Optional<String> check(
       RepositoryPath position, FileStatus entry, String address, User user, boolean mustBeOwn)
       throws IOException {
-    if (!new WriteHistory(files).isWrittenBy(user.uid(), entry, address)) {
+    if (!isOwn(position, entry, address, user)) {
       boolean inert =
           !mustBeOwn
               && position.isInert(
@@ -106,6 +106,13 @@ public final class MountedRepositories {
                 .map(it -> new String(it, UTF_8))
                 .orElse("")
             : "");
+  }
+
+  private boolean isOwn(RepositoryPath position, FileStatus entry, String address, User user)
+      throws SkerryException {
+    WriteHistory history = new WriteHistory(files);
+    return history.isWrittenBy(user.uid(), entry, address)
+        && !history.isInMovedDirectory(position.text());
   }
 
   /// Returns the content of exactly this version, or empty if it is larger than `maxBytes`.

@@ -41,9 +41,10 @@ public final class FileStatusMapper {
         attributes.getHoleBytes(),
         attributes.getAclId(),
         attributes.getFromUmask(),
-        attributes.getPrivateWithAcl()
+        attributes.getPrivateDespiteMode()
             || ((attributes.getMode() & 077) == 0 && !attributes.getFromUmask()),
         attributes.getHasShares(),
+        attributes.getMovedByOther(),
         attributes.hasSharing()
             ? Optional.of(EntrySharingMapper.sharing(attributes.getSharing()))
             : Optional.empty());
