@@ -16,7 +16,8 @@ import java.util.concurrent.Future;
 
 /// The load of the benchmark `shares`. Alice owns `/bench`, in which bob has no role.
 ///
-/// Arguments: `IDENTITIES_DIR SERVER prepare|measure|share COUNT|tree COUNT`.
+/// Arguments: `prepare|share|tree|measure COUNT`, then `NAME IDENTITIES_DIR SERVER` for each
+/// cluster. For `measure`, the count is that of the rounds.
 @SuppressWarnings("DefaultPackage") // launched from source
 final class ShareBench {
   private static final String SHARE = "/bench/projects/team";
@@ -24,8 +25,8 @@ final class ShareBench {
   private static final int FILES = 50;
   private static final int THREADS = 16;
   private static final int CLONED = 1_000;
-  private static final Duration WARM_UP = Duration.ofSeconds(3);
-  private static final Duration MEASURED = Duration.ofSeconds(2);
+  private static final Duration WARM_UP = Duration.ofSeconds(10);
+  private static final Duration MEASURED = Duration.ofSeconds(1);
 
   private ShareBench() {}
 
@@ -34,16 +35,31 @@ final class ShareBench {
   }
 
   public static void main(String[] arguments) throws Exception {
-    String user = arguments[2].equals("measure") ? "bob" : "alice";
-    var config = ClientConfig.ofIdentity(Path.of(arguments[0], user), List.of(arguments[1]));
-    try (Skerry skerry = Skerry.connect(config.withoutCaches())) {
-      FileSystem files = skerry.files();
-      switch (arguments[2]) {
-        case "prepare" -> prepare(files);
-        case "measure" -> measure(files);
-        case "share" -> share(files, Integer.parseInt(arguments[3]));
-        default -> tree(files, Integer.parseInt(arguments[3]));
+    String user = arguments[0].equals("measure") ? "bob" : "alice";
+    int count = Integer.parseInt(arguments[1]);
+    Map<String, Skerry> clusters = new LinkedHashMap<>();
+    try {
+      for (int i = 2; i < arguments.length; i += 3) {
+        var config =
+            ClientConfig.ofIdentity(Path.of(arguments[i + 1], user), List.of(arguments[i + 2]));
+        clusters.put(arguments[i], Skerry.connect(config.withoutCaches()));
       }
+      for (Skerry skerry : clusters.values()) {
+        switch (arguments[0]) {
+          case "prepare" -> prepare(skerry.files());
+          case "share" -> share(skerry.files(), count);
+          case "tree" -> tree(skerry.files(), count);
+          default -> {}
+        }
+      }
+      if (arguments[0].equals("measure")) {
+        compare("stat", clusters, count, files -> i -> files.stat(DIRECTORY + "/" + i % FILES));
+        compare(
+            "open", clusters, count, files -> i -> files.open(DIRECTORY + "/" + i % FILES).close());
+        compare("list", clusters, count, files -> _ -> files.list(DIRECTORY).forEach(_ -> {}));
+      }
+    } finally {
+      clusters.values().forEach(Skerry::close);
     }
   }
 
@@ -57,15 +73,22 @@ final class ShareBench {
     files.shares().add(SHARE, "user:bob", NamespaceRole.WRITER, _ -> {});
   }
 
-  private static void measure(FileSystem files) throws Exception {
-    report("stat", i -> files.stat(DIRECTORY + "/" + i % FILES));
-    report("open", i -> files.open(DIRECTORY + "/" + i % FILES).close());
-    report("list", _ -> files.list(DIRECTORY).forEach(_ -> {}));
-  }
-
-  private static void report(String workload, Task task) throws Exception {
-    var _ = repeat(task, WARM_UP);
-    System.out.println(workload + " " + repeat(task, MEASURED) / MEASURED.toSeconds());
+  /// Prints each cluster's median rate. One client alternates between them.
+  private static void compare(
+      String workload, Map<String, Skerry> clusters, int rounds, Function<FileSystem, Task> task)
+      throws Exception {
+    Map<String, long[]> rates = new LinkedHashMap<>();
+    for (int round = -1; round < rounds; round++) {
+      for (Map.Entry<String, Skerry> cluster : clusters.entrySet()) {
+        long count = repeat(task.apply(cluster.getValue().files()), round < 0 ? WARM_UP : MEASURED);
+        rates.computeIfAbsent(cluster.getKey(), _ -> new long[rounds])[Math.max(round, 0)] =
+            count / MEASURED.toSeconds();
+      }
+    }
+    rates.forEach((name, values) -> {
+      Arrays.sort(values);
+      System.out.println(workload + " " + name + " " + values[rounds / 2] + "/s");
+    });
   }
 
   /// Returns how often all threads together ran the task.
@@ -105,7 +128,7 @@ final class ShareBench {
         "share", _ -> files.shares().add("/bench/tree", "user:bob", NamespaceRole.WRITER, _ -> {}));
     time(
         "unshare",
-        _ -> files.shares().remove(files.shares().list("/bench/tree").getFirst(), _ -> {}));
+        _ -> files.shares().remove(files.shares().covering("/bench/tree").getFirst(), _ -> {}));
     time("move into a share", _ -> files.rename("/bench/tree", SHARE + "/tree", false));
     time("move out", _ -> files.rename(SHARE + "/tree", "/bench/tree", false));
   }
