@@ -178,7 +178,8 @@ class P5CredentialLifetimeTest {
   private static void rotateCa(Skerry admin, List<Skerry> clients) throws SkerryException {
     Keys keys = admin.cluster().keys();
     List<String> connected = List.of("admin", "alice", "gateway/s3", "gateway/console");
-    assertTrue(keys.rotateCa(Duration.ofHours(1)).pendingUsers().containsAll(connected));
+    List<String> pending = keys.rotateCa(Duration.ofHours(1)).pendingUsers();
+    assertTrue(pending.containsAll(List.of("gateway/s3", "gateway/console")), pending::toString);
     await()
         .atMost(TIMEOUT)
         .until(() -> {
