@@ -157,6 +157,15 @@ class P5SharingTest {
   }
 
   @Test
+  void aVersionIsPrivateOnceItsFileIs() throws IOException {
+    edit(alice, team + "/plan");
+    String version = alice.versions().list(team + "/plan").get(1).status().path();
+    assertFalse(alice.stat(version).isPrivate());
+    alice.setMode(team + "/plan", 0600);
+    assertTrue(alice.stat(version).isPrivate());
+  }
+
+  @Test
   void shareExposesNothingElse() throws IOException {
     alice.createDirectory(parent + "/other", 0777);
     share(team, WRITER);

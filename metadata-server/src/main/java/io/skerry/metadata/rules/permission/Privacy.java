@@ -3,11 +3,14 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ModeOrigin;
+import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.rules.generation.HistoryView;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
+import java.util.Optional;
 
 /// The one rule for privacy (ADR 0047): an entry is private if its owner deliberately gave the
 /// owning group and others no permission. Shares and share links above it do not apply to it.
@@ -29,10 +32,20 @@ public final class Privacy {
   /// Returns whether a version, or an entry in a snapshot, belongs to one that is private now or
   /// was when it was deleted. What derives from it must then be private too.
   public static boolean hasBecomePrivate(StateReader state, Inode inode) {
-    return !inode.id().isLive()
-        && HistoryPermissions.present(state, inode.namespace(), new InodeId(inode.id().number()))
-            .filter(it -> isPrivate(state.forHistory(), it))
-            .isPresent();
+    InodeId id = inode.id();
+    if (id.isLive()) {
+      return false;
+    }
+    // The number in the ID of a version is its generation.
+    Optional<InodeId> original =
+        id.view() == InodeId.FILE_VERSION_VIEW
+            ? RestorePointLookup.version(state.forHistory(), inode.namespace(), id.number())
+                .map(FileVersion::inode)
+            : Optional.of(new InodeId(id.number()));
+    return original
+        .flatMap(it -> HistoryPermissions.present(state, inode.namespace(), it))
+        .filter(it -> isPrivate(state.forHistory(), it))
+        .isPresent();
   }
 
   /// Named ACL entries admit their own users and groups, and leave the entry private for the rest.
