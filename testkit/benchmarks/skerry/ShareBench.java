@@ -129,9 +129,8 @@ final class ShareBench {
     }
     time(
         "share", _ -> files.shares().add("/bench/tree", "user:bob", NamespaceRole.WRITER, _ -> {}));
-    time(
-        "unshare",
-        _ -> files.shares().remove(files.shares().covering("/bench/tree").getFirst(), _ -> {}));
+    var share = files.shares().list("/bench/tree").getFirst();
+    time("unshare", _ -> files.shares().remove(share, _ -> {}));
     time("move into a share", _ -> files.rename("/bench/tree", SHARE + "/tree", false));
     time("move out", _ -> files.rename(SHARE + "/tree", "/bench/tree", false));
   }
