@@ -123,7 +123,8 @@ class MountRepositoriesTest extends MountFixture {
   private void refusesWhatBobMoves(FileSystem bob) throws Exception {
     String app = TOP + "/team/d/";
     ran(
-        "cd mnt/team; git init -q --template= d; cd d; mkdir .git/hooks x; hook x/pre-commit moved; sync .");
+        "cd mnt/team; git init -q --template= d; cd d; mkdir .git/hooks x; hook x/pre-commit moved;"
+            + " sync .");
     bob.createLink(app + ".git/hooks/pre-commit", app + "x/pre-commit");
     assertEquals(
         "", ran("cd mnt/team/d; commit; rm .git/hooks/* x/*; hook x/pre-commit moved; sync ."));

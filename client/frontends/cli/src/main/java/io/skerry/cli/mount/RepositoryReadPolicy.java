@@ -17,8 +17,8 @@ record RepositoryReadPolicy(Path mountPoint) implements ReadPolicy {
   static final String TRUST_OPTION = "trust_repositories";
 
   private static final String REASON =
-      "another user wrote or moved it, and it could make Git or Mercurial run commands as you; check it with"
-          + " skerry cat and save it as a new file, or mount with -o "
+      "another user wrote or moved it, and it could make Git or Mercurial run commands as you;"
+          + " check it with skerry cat and save it as a new file, or mount with -o "
           + TRUST_OPTION;
 
   @Override
