@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Keeps the results of scans for as long as their tables do not change. Without it, every change
 /// of one node would decode all placement groups and credentials again. Not thread-safe.
@@ -28,7 +27,7 @@ final class CachedScans {
 
   /// Returns a reader of the view, which is valid until the next call.
   StateReader readerOf(View view) {
-    results.keySet().removeIf(it -> !changes.isUnchanged(Set.of(it.table()), index, view.index()));
+    results.keySet().removeIf(it -> !changes.isUnchanged(it.table(), index, view.index()));
     index = view.index();
     return new StateReader() {
       @Override

@@ -32,7 +32,7 @@ public final class RootGroupCache {
 
   private final GroupReplica root;
   private final InstantSource clock;
-  private final TableChanges changes = new TableChanges();
+  private final TableChanges changes = new TableChanges(TABLES);
   private final CachedScans scans = new CachedScans(changes);
   private final WithdrawnShares shares = new WithdrawnShares();
   private final ReplayGate replayGate = new ReplayGate();
@@ -47,7 +47,7 @@ public final class RootGroupCache {
   }
 
   private boolean isValidAt(RootGroupSnapshot snapshot, long index) {
-    return snapshot.index() == index || changes.isUnchanged(TABLES, snapshot.index(), index);
+    return snapshot.index() == index || changes.isUnchanged(snapshot.index(), index);
   }
 
   /// Returns the locally applied state.
