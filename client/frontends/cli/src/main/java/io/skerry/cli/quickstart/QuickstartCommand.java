@@ -102,9 +102,7 @@ public final class QuickstartCommand extends Subcommand {
   private void store(Clients clients, SampleTree tree) throws IOException {
     step("Storing " + tree.root() + " as " + TARGET + ", as user alice");
     terminal()
-        .step(
-            "   "
-                + clients.run("alice", tree.putArguments(TARGET).toArray(String[]::new)).orFail());
+        .step("   " + clients.run("alice", "put", "-r", tree.root().toString(), TARGET).orFail());
     if (tree.hasNonWorldReadableEntries()) {
       clients.run("alice", "chmod", "-R", "a+rX", TARGET).orFail();
     }

@@ -25,11 +25,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The directory tree that the quickstart uploads: Skerry's source tree if available, or else the
+/// The directory tree that the quickstart uploads: the documentation in a source tree, or else the
 /// distribution's CLI libraries.
 final class SampleTree {
-  /// Build output, Git metadata and local cluster data.
-  private static final List<String> EXCLUDED = List.of("target", ".git", ".skerry");
 
   private final Path root;
   private final SortedMap<String, String> digests;
@@ -43,7 +41,8 @@ final class SampleTree {
     Path distribution = context.distributionOrFail();
     Path sources = distribution.resolve("../../..").normalize();
     boolean built = Files.exists(sources.resolve("deploy/pom.xml"));
-    return new SampleTree(built ? sources : distribution.resolve("lib").resolve("cli"));
+    return new SampleTree(
+        built ? sources.resolve("docs") : distribution.resolve("lib").resolve("cli"));
   }
 
   Path root() {
@@ -56,15 +55,6 @@ final class SampleTree {
 
   Path anyFile() {
     return root.resolve(digests.firstKey());
-  }
-
-  /// Returns the arguments of the command that uploads the tree.
-  List<String> putArguments(String target) {
-    List<String> command = new ArrayList<>(List.of("put", "-r"));
-    EXCLUDED.forEach(name -> command.add("--exclude=" + name));
-    command.add(root.toString());
-    command.add(target);
-    return command;
   }
 
   /// Returns a single digest of all file names and data.
@@ -116,11 +106,10 @@ final class SampleTree {
     return digests;
   }
 
-  /// Lists `directory` and all directories and regular files below it that are not excluded.
+  /// Lists `directory` and all directories and regular files below it.
   private static List<Path> listRecursively(Path directory) throws IOException {
     List<Path> paths = new ArrayList<>(List.of(directory));
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(directory, it -> !isExcluded(it))) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
           paths.addAll(listRecursively(entry));
@@ -130,11 +119,6 @@ final class SampleTree {
       }
     }
     return paths;
-  }
-
-  private static boolean isExcluded(Path path) {
-    Path name = path.getFileName();
-    return name != null && EXCLUDED.contains(name.toString());
   }
 
   private static String digest(Path file) throws IOException {

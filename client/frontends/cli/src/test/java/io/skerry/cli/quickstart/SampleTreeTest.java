@@ -22,15 +22,14 @@ final class SampleTreeTest {
     "file, rw-------, true",
     "empty, rwx--x--x, true",
     "empty, rwxr--r--, true",
-    "., rwx------, true",
-    "target, rwx------, false"
+    "., rwx------, true"
   })
   void detectsNonWorldReadableEntries(String name, String permissions, boolean detected)
       throws IOException {
     Files.createFile(root.resolve("file"));
     Files.createDirectory(root.resolve("empty"));
-    Files.createDirectory(root.resolve("target"));
-    for (String each : List.of(".", "file", "empty", "target")) {
+
+    for (String each : List.of(".", "file", "empty")) {
       Files.setPosixFilePermissions(
           root.resolve(each),
           PosixFilePermissions.fromString(each.equals(name) ? permissions : "rwxr-xr-x"));
