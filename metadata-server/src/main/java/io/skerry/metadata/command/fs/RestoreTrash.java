@@ -75,11 +75,7 @@ public record RestoreTrash(
               + " ask their owner or an administrator to restore it");
     }
     MovedTree tree = new MovedTree(state, caller);
-    // The original directory may be in the trash too; its nearest remaining ancestor decides.
-    Optional<TrashPermissions.Ancestry> origin = permissions.ancestryOf(row);
-    while (origin.filter(it -> !it.inPlace()).isPresent()) {
-      origin = origin.get().parent();
-    }
+    Optional<TrashPermissions.Ancestry> origin = remainingOrigin(permissions, row);
     Sharing.Offer offer =
         origin.isPresent()
             ? tree.link(inode, origin.get().directory().id(), directory)
@@ -101,6 +97,16 @@ public record RestoreTrash(
     }
     endWithdrawnAccess(state, restored);
     return Outcome.done(inode.id().value());
+  }
+
+  /// The original directory may be in the trash too; its nearest remaining ancestor then decides.
+  private static Optional<TrashPermissions.Ancestry> remainingOrigin(
+      TrashPermissions permissions, TrashedInode row) {
+    Optional<TrashPermissions.Ancestry> origin = permissions.ancestryOf(row);
+    while (origin.filter(it -> !it.inPlace()).isPresent()) {
+      origin = origin.get().parent();
+    }
+    return origin;
   }
 
   private void endWithdrawnAccess(Overlay state, Inode restored) {
