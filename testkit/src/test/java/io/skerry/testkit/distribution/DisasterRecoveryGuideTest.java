@@ -85,7 +85,7 @@ class DisasterRecoveryGuideTest {
       // The daemons and the service work in the background.
       String negation = expected.group(1).equals("prints") ? "" : "! ";
       command =
-          "until %s%s &>out && grep -F '%s' out; do sleep 0.2; done"
+          "until %s%s &>out && grep -F '%s' out; do sleep 1; done"
               .formatted(negation, command, expected.group(2));
     }
     return "as " + user + " '" + command.replace("'", "'\\''") + "'";

@@ -51,6 +51,8 @@ final class Transcript {
             .redirectOutput(directory.resolve("shell.out").toFile());
     builder.environment().put("SKERRY_NO_BUILD", "1");
     builder.environment().put("SKERRY_WARM", "0");
+    // These servers end before the optimizing compiler pays off.
+    builder.environment().put("SKERRY_SERVER_OPTS", "-XX:TieredStopAtLevel=1");
     builder.environment().put("SKERRY_DIR", directory.resolve(".skerry").toString());
     builder.environment().put("SKERRY_CONFIG", directory.resolve("config.yaml").toString());
     builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
