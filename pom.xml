@@ -1203,7 +1203,11 @@
             <!-- A forked compiler exits before the optimizing JIT pays off. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms512m</arg>
             <arg>-J-Xmn256m</arg>
+            <!-- Verifying the classes of Error Prone takes a seventh of the time. -->
+            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+            <arg>-J-XX:-BytecodeVerificationRemote</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
