@@ -102,7 +102,10 @@ class MountSharingTest extends MountFixture {
                 git init -q $o/git; cp d/f $o/git; git -c safe.directory='*' -C $o/git add f
                 cp --preserve=mode secret $o/preserved; cp secret $o/requested; touch $o/requested
                 mkdir -m 700 $o/closed; echo x >$o/closed/f; touch $o/closed
-                echo x >$o/diary; chmod 600 $o/diary; sed -i s/x/y/ $o/diary
+                cp /bin/sh ssh-keygen
+                ./ssh-keygen -c "umask 077; echo x >$o/key; echo x >$o/key.pub"
+            echo x >$o/diary; chmod 600 $o/diary; sed -i s/x/y/ $o/diary
+            echo x >$o/over; cp $o/diary $o/over.new; mv $o/over.new $o/over
             """);
     SAVES.forEach((name, save) -> script.append("f=$o/%s; echo x >$f; %s\n".formatted(name, save)));
     assertEquals("done", run(umask, script.toString()));
@@ -110,11 +113,12 @@ class MountSharingTest extends MountFixture {
     for (String file : SAVES.keySet()) {
       assertEquals("y\n", new String(Contents.read(files(), path + "/" + file), UTF_8), file);
     }
-    for (String file : List.of("cp-r/f", "tar/d/f", "git/.git/index", "git/.git/config")) {
+    for (String file :
+        List.of("key.pub", "cp-r/f", "tar/d/f", "git/.git/index", "git/.git/config")) {
       Contents.overwrite(files(), path + "/" + file, new byte[1]);
       Contents.write(files(), path + "/" + file + ".new", new byte[1]);
     }
-    for (String file : List.of("preserved", "requested", "closed/f", "diary")) {
+    for (String file : List.of("preserved", "requested", "closed/f", "diary", "key", "over")) {
       assertThrows(SkerryException.class, () -> Contents.read(files(), path + "/" + file), file);
     }
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.rules.share;
 
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;
@@ -55,7 +56,12 @@ public record Restrictions(boolean isPrivate, List<Acl.Entry> exclusions) {
     boolean hides = isPrivate && !own.isPrivate;
     boolean excludes = !(own.isPrivate && isPrivate) && !own.exclusions.containsAll(exclusions);
     if (!hides && !excludes) {
-      return inode;
+      // A mode that a program has merely requested would give way when the file ends a save.
+      return isPrivate
+              && inode.ownership().origin() == ModeOrigin.REQUESTED
+              && Permissions.isOwnerOrSuperuser(caller, inode)
+          ? inode.withOwnership(Privacy.restricted(inode.ownership()))
+          : inode;
     }
     if (!Permissions.isOwnerOrSuperuser(caller, inode)) {
       throw RejectedException.notPermitted(

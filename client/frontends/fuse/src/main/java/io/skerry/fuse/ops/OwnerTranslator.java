@@ -38,7 +38,9 @@ public final class OwnerTranslator implements RequestHandler {
     reply.translateOwners(uids, gids);
     next.handle(
         header,
-        operation instanceof Operation.SetAttributes set ? translate(set, maps) : operation,
+        operation instanceof Operation.SetAttributes set
+            ? translate(set, maps)
+            : KeyFiles.asMeant(operation, header.pid()),
         reply);
   }
 

@@ -3,6 +3,7 @@ package io.skerry.fuse.ops;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.linux.MountPoint;
+import io.skerry.fuse.linux.ProcessName;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.OpenFlags;
@@ -21,10 +22,7 @@ import io.skerry.fuse.writeback.RequestedMode;
 import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.fuse.writeback.WriteBackCache.User;
 import io.skerry.proto.types.FileType;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,19 +103,10 @@ public final class WriteBackDispatcher implements RequestHandler {
   private void statfs(RequestHeader header, Operation operation, Reply reply)
       throws SkerryException, FuseException {
     cache.flush();
-    if (!cache.errors().summary(_ -> true).isEmpty() && isUmount(header.pid())) {
+    if (!cache.errors().summary(_ -> true).isEmpty() && ProcessName.is(header.pid(), "umount")) {
       throw new FuseException(Errno.EIO);
     }
     synchronous.handle(header, operation, reply);
-  }
-
-  private static boolean isUmount(int thread) {
-    try {
-      return Files.readString(Path.of("/proc", Integer.toString(thread), "comm"))
-          .equals("umount\n");
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private void flushForUnmount(int caller, Operation.GetExtendedAttribute get, Reply reply)
