@@ -193,6 +193,26 @@ class P5DerivedPrivacyTest {
   }
 
   @Test
+  void aCopyOutOfAPrivateDirectoryOfAShareIsPrivate() throws Exception {
+    files.createDirectory(team + "/closed", 0700);
+    files.createDirectory(team + "/closed/sub", 0755);
+    String secret = write(team + "/closed/sub/f", "x");
+    cli.succeed("cp", secret, team + "/file");
+    cli.succeed("cp", "-f", secret, write(team + "/existing", "old"));
+    cli.succeed("cp", "-r", team + "/closed/sub", team + "/tree");
+    copyAsConsole(secret, team + "/console");
+    for (String copy : List.of("file", "existing", "tree/f", "console")) {
+      assertEquals("denied", seenByBob(team + "/" + copy), copy);
+    }
+
+    cli.succeed("cp", secret, team + "/closed/inside");
+    assertFalse(files.stat(team + "/closed/inside").isPrivate());
+    String unshared = files.createDirectory(team + "-home", 0700).path();
+    cli.succeed("cp", write(unshared + "/f", "x"), team + "/published");
+    assertEquals("x", seenByBob(team + "/published"));
+  }
+
+  @Test
   void clonesAndConcatenationsWithholdWhatTheirSourcesDo() throws Exception {
     Map<String, String> sources = sources(team + "/d");
     cli.succeed("cp", "-r", "--reflink", team + "/d", team + "/reflink");

@@ -26,6 +26,9 @@ abstract class EntryCopy implements Runnable {
   /// Known only if the target exists.
   private volatile Audience audience = Audience.NONE;
 
+  /// What the directories above an operand withhold.
+  private volatile Restrictions enclosing = Restrictions.NONE;
+
   /// A step that either throws or arranges for [#finish] to be called.
   interface Step {
     void run() throws IOException;
@@ -70,6 +73,11 @@ abstract class EntryCopy implements Runnable {
 
   private void begin(Optional<Entry> existing) throws IOException {
     inheritance = parent.isPresent() ? parent.get().inheritanceOfEntries() : findInheritance();
+    if (parent.isEmpty()
+        && context.leavesPrivateDirectory(
+            Location.of(source.path()).parentPath(), target.parentPath())) {
+      enclosing = Restrictions.PRIVATE;
+    }
     if (existing.isPresent()) {
       String directory = target.parentPath().equals("/") ? target.path() : target.parentPath();
       Audience above = parent.isPresent() ? parent.get().audience() : context.audience(directory);
@@ -82,9 +90,9 @@ abstract class EntryCopy implements Runnable {
     return audience;
   }
 
-  /// Returns the restrictions that a directory's copy could not take on, and passes to its entries.
+  /// Returns the restrictions of the source's directories that those of the target lack.
   final Restrictions imposed() {
-    return parent.map(DirectoryCopy::restrictionsOfEntries).orElse(Restrictions.NONE);
+    return parent.map(DirectoryCopy::restrictionsOfEntries).orElse(enclosing);
   }
 
   private Optional<EntryAttributes> findInheritance() throws IOException {

@@ -50,6 +50,7 @@ final class TransferContext {
   private final Scheduler.Batcher<QueuedUpdate> updates;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final Map<String, Audience> audiences = new HashMap<>();
+  private final Map<List<String>, Boolean> exits = new HashMap<>();
 
   private record QueuedOpen(Entry file, Consumer<Content.Opening> callback) {}
 
@@ -80,6 +81,22 @@ final class TransferContext {
         audiences.put(directory, audience);
       }
       return audience;
+    }
+  }
+
+  /// Returns whether a copy from one directory to another leaves a private directory of a share.
+  boolean leavesPrivateDirectory(String source, String target) throws IOException {
+    synchronized (exits) {
+      Boolean leaves = exits.get(List.of(source, target));
+      if (leaves == null) {
+        leaves =
+            to.supportsShares()
+                && !(sameStore && source.equals(target))
+                && from.isWithheldFromShare(source)
+                && !to.isWithheldFromShare(target);
+        exits.put(List.of(source, target), leaves);
+      }
+      return leaves;
     }
   }
 

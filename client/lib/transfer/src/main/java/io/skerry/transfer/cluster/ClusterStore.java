@@ -328,6 +328,11 @@ public final class ClusterStore implements Store {
   }
 
   @Override
+  public boolean isWithheldFromShare(String directory) throws SkerryException {
+    return PrivateDirectories.withhold(files, directory);
+  }
+
+  @Override
   public boolean isShared(Entry existing) throws IOException {
     FileStatus status = ((ClusterEntry) existing).status();
     return status.hasAcl()

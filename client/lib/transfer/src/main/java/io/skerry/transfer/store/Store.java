@@ -103,6 +103,11 @@ public interface Store {
     return Audience.NONE;
   }
 
+  /// Returns whether a directory is, or lies in, a private directory inside a share.
+  default boolean isWithheldFromShare(String directory) throws IOException {
+    return false;
+  }
+
   /// Returns whether an entry itself is shared with other users: by a share, by an ACL, or because
   /// one of them owns it. A copy then replaces only its content.
   default boolean isShared(Entry existing) throws IOException {
