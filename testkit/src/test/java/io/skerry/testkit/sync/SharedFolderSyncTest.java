@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -626,6 +627,32 @@ class SharedFolderSyncTest {
     alice.sync();
     bob.client.files().open(root + "/d/new").close();
     assertEquals(List.of(), alice.notices);
+  }
+
+  @Test
+  void anOwnerOnlyFileThatNoSaveExplainsIsPrivate() throws Exception {
+    share();
+    Instant now = Instant.now();
+    for (String name : List.of("saved", "moved-over", "closed-later")) {
+      alice.save(name, "open", 0644);
+      Files.setLastModifiedTime(alice.folder.resolve(name), FileTime.from(now.minusSeconds(60)));
+    }
+    alice.sync();
+
+    alice.save("saved", "edited", 0600);
+    alice.save("../pay", "secret", 0600);
+    Files.setLastModifiedTime(alice.folder.resolve("../pay"), FileTime.from(now.minusSeconds(5)));
+    alice.move("../pay", "moved-over");
+    alice.save("closed-later", "secret", 0644);
+    Thread.sleep(50); // the kernel's clock must tick
+    alice.chmod("closed-later", 0600);
+    converge();
+
+    assertEquals("edited", bob.read("saved"));
+    for (String name : List.of("moved-over", "closed-later")) {
+      assertHiddenFromBob(name);
+      assertEquals(0600, alice.mode(name));
+    }
   }
 
   @Test

@@ -126,6 +126,12 @@ public interface Endpoint extends Closeable {
     return false;
   }
 
+  /// Returns whether a file's times show that it was moved here, or that its mode was changed,
+  /// separately from its last write. A program that saves a file renames its draft at once.
+  default boolean wasPlacedAfterWriting(String path) throws IOException {
+    return false;
+  }
+
   /// Returns whether a share or a share link gives others access to a path.
   default boolean isShared(String path) throws IOException {
     return false;

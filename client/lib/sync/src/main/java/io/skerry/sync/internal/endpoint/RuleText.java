@@ -39,6 +39,10 @@ public final class RuleText {
             "line %d has a backslash; separate directories with /, and write [*] for an asterisk"
                 .formatted(i + 1));
       }
+      // The echo command of cmd.exe writes the quotation marks too.
+      if (lines.get(i).strip().matches("\".*\"")) {
+        throw new IOException("line %d is in quotation marks; remove them".formatted(i + 1));
+      }
     }
     return text;
   }

@@ -142,10 +142,11 @@ final class AccessResolver {
   }
 
   /// A save writes a draft or a conflict copy of the file, and is no older than what it replaces.
-  private static boolean isMoved(Item item, Optional<String> origin) {
+  private boolean isMoved(Item item, Optional<String> origin) throws IOException {
     if (origin.isEmpty()) {
       return Permissions.isReplaced(item)
-          && item.on(Side.LOCAL).attributes().mtime() < item.base().local().attributes().mtime();
+          && (item.on(Side.LOCAL).attributes().mtime() < item.base().local().attributes().mtime()
+              || pair.local().wasPlacedAfterWriting(item.path()));
     }
     return !Permissions.isReplaced(item)
         || !(ConflictName.original(origin.get()).equals(Optional.of(item.path()))

@@ -43,6 +43,9 @@ public final class FolderEndpoint implements Endpoint {
   /// A file that is open for writing is quiet when it has not changed for this long.
   private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
+  /// The time that a save may take from its last write to its rename.
+  private static final Duration MAX_SAVE = Duration.ofSeconds(2);
+
   private static final WatchFilter EVERYTHING =
       new WatchFilter() {
         @Override
@@ -276,6 +279,18 @@ public final class FolderEndpoint implements Endpoint {
           && parent.hasWriter(TreePath.name(path));
     } catch (IOException e) {
       return false; // Reading the file reports the error.
+    }
+  }
+
+  @Override
+  public boolean wasPlacedAfterWriting(String path) throws IOException {
+    try (Descriptor parent = tree(path).openParent(path)) {
+      Stat file = parent.status(TreePath.name(path));
+      // A rename sets the directory's mtime too, and a later chmod does not.
+      boolean closedLater =
+          (file.mode() & 077) == 0
+              && file.ctime() > Math.max(file.mtime(), parent.status().mtime());
+      return file.isFile() && (closedLater || file.ctime() - file.mtime() > MAX_SAVE.toNanos());
     }
   }
 

@@ -120,6 +120,7 @@ abstract class FolderPairScenarios {
     "UTF-16LE, d/key, is not UTF-8 text",
     "windows-1252, d/key Résumé, is not UTF-8 text",
     "UTF-8, d\\key, line 1 has a backslash",
+    "UTF-8, \"d/key\", line 1 is in quotation marks",
     "UTF-8, d\\*, line 1 has a backslash"
   })
   void nothingIsUploadedUnderRulesThatCouldBeMisread(String charset, String rule, String cause)
