@@ -63,8 +63,7 @@ class TeamGuideTest {
     } else if (prints.matches()) {
       // The daemons work in the background.
       command =
-          "until %s | grep -Fe '%s'; do sleep 1; done"
-              .formatted(prints.group(1), prints.group(2));
+          "until %s | grep -Fe '%s'; do sleep 1; done".formatted(prints.group(1), prints.group(2));
     }
     String comment = line.contains(" # ") ? line.substring(line.indexOf(" # ")) : "";
     return "as " + user + " '" + command.replace(comment, "").replace("'", "'\\''") + "'" + comment;

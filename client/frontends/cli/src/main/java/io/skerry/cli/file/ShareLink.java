@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "The link is read-only, never exceeds your own access, and is shown only once. It needs a",
       "shared console. You must own the namespace, the target or a directory above it. The link",
-      "ends when the target is deleted, or when a file is renamed or moved."
+      "follows its target, and ends when that is deleted or replaced by another file."
     },
     footer = {
       "  skerry share link /data/team/report.pdf",
