@@ -98,12 +98,12 @@ class MountSharingTest extends MountFixture {
             """
                 mkdir -p local-$$/d $o $o/tar; cd local-$$; echo x >d/f; chmod -R go+rX d
             echo x >secret; chmod 600 secret
-                cp -r d $o/cp-r; tar -c d | tar -C $o/tar --no-same-owner --no-same-permissions -x
-                git init -q $o/git; cp d/f $o/git; git -c safe.directory='*' -C $o/git add f
-                cp --preserve=mode secret $o/preserved; cp secret $o/requested; touch $o/requested
-                mkdir -m 700 $o/closed; echo x >$o/closed/f; touch $o/closed
-                cp /bin/sh ssh-keygen
-                ./ssh-keygen -c "umask 077; echo x >$o/key; echo x >$o/key.pub"
+            cp -r d $o/cp-r; tar -c d | tar -C $o/tar --no-same-owner --no-same-permissions -x
+            git init -q $o/git; cp d/f $o/git; git -c safe.directory='*' -C $o/git add f
+            cp --preserve=mode secret $o/preserved; cp secret $o/requested; touch $o/requested
+            mkdir -m 700 $o/closed; echo x >$o/closed/f; touch $o/closed
+            cp /bin/sh ssh-keygen
+            ./ssh-keygen -c "umask 077; echo x >$o/key; echo x >$o/key.pub"
             echo x >$o/diary; chmod 600 $o/diary; sed -i s/x/y/ $o/diary
             echo x >$o/over; cp $o/diary $o/over.new; mv $o/over.new $o/over
             """);
