@@ -2,22 +2,28 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.feed.Author;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.proto.stored.FeedAuthorRow;
 import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FeedDirectoryRow;
 import io.skerry.proto.stored.FeedEventRow;
 import io.skerry.proto.stored.FeedTimelineRow;
 import io.skerry.proto.stored.LinkNameRow;
 import io.skerry.proto.stored.TrashedInodeRow;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /// Converts change feed, trash and hard link rows to and from protobuf. Directory indexes are
 /// stored 1-based, so that "none" is 0.
@@ -98,7 +104,9 @@ final class FeedRows {
               .setModeOrigin(directory.ownership().origin().number())
               .setAcl(directory.acl()));
     }
+    Map<Author, Integer> authors = new LinkedHashMap<>();
     for (FeedBatch.Event event : r.events()) {
+      Author author = event.cause().author();
       row.addEvents(
           FeedEventRow.newBuilder()
               .setKind(event.kind().number())
@@ -111,17 +119,50 @@ final class FeedRows {
               .setSize(event.subject().size())
               .setVersion(event.subject().version())
               .setNonEmpty(event.subject().hasChildren())
-              .setPrincipal(event.principal())
-              .setReplaced(event.replaced()));
+              .setPrincipal(event.cause().principal())
+              .setReplaced(event.replaced())
+              .setAuthor(
+                  author.equals(Author.UNKNOWN)
+                      ? 0
+                      : authors.computeIfAbsent(author, _ -> authors.size() + 1))
+              .setUndoes(event.cause().undoes())
+              .setPriorVersion(event.prior().version())
+              .setPriorEmpty(event.prior().empty())
+              .setTrash(event.prior().trash())
+              .setPermissions(event.prior().permissions()));
     }
+    authors.keySet().forEach(author -> row.addAuthors(message(author)));
     return row.build();
+  }
+
+  private static FeedAuthorRow.Builder message(Author author) {
+    FeedAuthorRow.Builder row = FeedAuthorRow.newBuilder().setUser(author.user());
+    author
+        .device()
+        .ifPresent(it ->
+            row.setCredentialKind(it.kind().number()).setCredential(it.id()).setNote(it.note()));
+    return row;
+  }
+
+  private static Author author(FeedAuthorRow r) {
+    return new Author(
+        r.getUser(),
+        r.getCredentialKind() == 0
+            ? Optional.empty()
+            : Optional.of(
+                new Author.Device(
+                    CredentialKind.ofNumber(r.getCredentialKind()),
+                    r.getCredential(),
+                    r.getNote())));
   }
 
   /// @throws IllegalArgumentException if a field has an invalid value
   static Row batch(FeedBatchRow r) {
     List<FeedBatch.Directory> directories =
         r.getDirectoriesList().stream().map(FeedRows::directory).toList();
-    List<FeedBatch.Event> events = r.getEventsList().stream().map(FeedRows::event).toList();
+    List<Author> authors = r.getAuthorsList().stream().map(FeedRows::author).toList();
+    List<FeedBatch.Event> events =
+        r.getEventsList().stream().map(it -> event(it, authors)).toList();
     return new FeedBatch(
         r.getNamespace(), r.getLastSequence(), r.getTimeNanos(), directories, events);
   }
@@ -136,7 +177,11 @@ final class FeedRows {
         r.getAcl());
   }
 
-  private static FeedBatch.Event event(FeedEventRow r) {
+  private static FeedBatch.Event event(FeedEventRow r, List<Author> authors) {
+    if (Integer.compareUnsigned(r.getAuthor(), authors.size()) > 0) {
+      throw new IllegalArgumentException("unknown author " + r.getAuthor());
+    }
+    Author author = r.getAuthor() == 0 ? Author.UNKNOWN : authors.get(r.getAuthor() - 1);
     return new FeedBatch.Event(
         FeedBatch.Kind.ofNumber(r.getKind()),
         new FeedBatch.Location(r.getDirectory() - 1, r.getName()),
@@ -147,7 +192,9 @@ final class FeedRows {
             r.getSize(),
             r.getVersion(),
             r.getNonEmpty()),
-        r.getPrincipal(),
-        r.getReplaced());
+        new FeedBatch.Cause(r.getPrincipal(), author, r.getUndoes()),
+        r.getReplaced(),
+        new FeedBatch.Prior(
+            r.getPriorVersion(), r.getPriorEmpty(), r.getTrash(), r.getPermissions()));
   }
 }

@@ -136,7 +136,7 @@ public final class NamespaceActivityReport {
 
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {
     Instant expiry = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
-    if (TrashEviction.needsEviction(state, namespace)) {
+    if (TrashEviction.needsEviction(state, namespace, EpochNanos.now(InstantSource.fixed(now)))) {
       addLine(
           namespace,
           NoticeCode.TRASH_EVICTION,

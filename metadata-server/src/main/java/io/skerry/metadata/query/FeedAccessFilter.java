@@ -237,9 +237,14 @@ final class FeedAccessFilter {
           && (inside[location.directory()] || event.subject().inode().equals(root));
     }
 
+    /// Returns whether the caller may see the entries at a location.
+    boolean isVisible(Location location) {
+      return location.exists() && listable[location.directory()] == Access.GRANTED;
+    }
+
     /// Returns the location's path relative to the watched inode, if the caller may see it.
     Optional<EntryPath> visiblePath(Event event, Location location) {
-      if (!location.exists() || listable[location.directory()] != Access.GRANTED) {
+      if (!isVisible(location)) {
         return Optional.empty();
       }
       InodeId parent = batch.directories().get(location.directory()).inode();

@@ -28,6 +28,25 @@ public record FeedRetention(long ageNanos, long events) {
     public long size() {
       return last - trimmed;
     }
+
+    /// Returns the sequence number of the last event before a time, or `trimmed` if none is
+    /// retained.
+    public long lastBefore(StateReader state, int namespace, long nanos) {
+      long low = trimmed;
+      long high = last;
+      // Binary search: timestamps increase with sequence numbers, apart from clock skew between
+      // leaders.
+      while (low < high) {
+        long middle = low + (high - low) / 2;
+        List<FeedBatch> found = state.scan(FeedBatch.after(namespace, middle), 1);
+        if (found.isEmpty() || found.get(0).timeNanos() >= nanos) {
+          high = middle;
+        } else {
+          low = found.get(0).last();
+        }
+      }
+      return low;
+    }
   }
 
   /// Returns the maximum size of the feed, which applies regardless of the event count.
@@ -39,19 +58,7 @@ public record FeedRetention(long ageNanos, long events) {
   /// current trim position if none does.
   public long trimPosition(StateReader state, int namespace, long nowNanos) {
     Bounds bounds = Bounds.of(state, namespace);
-    long low = Math.max(bounds.trimmed(), bounds.last() - events);
-    long high = bounds.last();
-    // Binary search: timestamps increase with sequence numbers, apart from clock skew between
-    // leaders.
-    while (low < high) {
-      long middle = low + (high - low) / 2;
-      List<FeedBatch> found = state.scan(FeedBatch.after(namespace, middle), 1);
-      if (found.isEmpty() || found.get(0).timeNanos() >= nowNanos - ageNanos) {
-        high = middle;
-      } else {
-        low = found.get(0).last();
-      }
-    }
-    return low;
+    return new Bounds(Math.max(bounds.trimmed(), bounds.last() - events), bounds.last())
+        .lastBefore(state, namespace, nowNanos - ageNanos);
   }
 }

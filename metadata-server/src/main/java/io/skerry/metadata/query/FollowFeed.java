@@ -157,7 +157,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     builder.incomplete |= view.hidesRoot();
     long number = from;
     while (number < batch.last() && !builder.isFull()) {
-      Event event = batch.events().get((int) (number + 1 - batch.first()));
+      Event event = batch.event(number + 1);
       if (view.isAccessUnknown(event, event.location())
           || view.isAccessUnknown(event, event.from())) {
         builder.endBefore(number + 1);

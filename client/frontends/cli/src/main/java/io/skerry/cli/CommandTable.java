@@ -1,5 +1,7 @@
 package io.skerry.cli;
 
+import io.skerry.cli.activity.ActivityCommand;
+import io.skerry.cli.activity.UndoCommand;
 import io.skerry.cli.admin.AuditCommand;
 import io.skerry.cli.admin.ExplainCommand;
 import io.skerry.cli.admin.FsckCommand;
@@ -116,6 +118,8 @@ final class CommandTable {
                   new Entry("share", ShareCommand::new),
                   new Entry("mount", MountCommand::new),
                   new Entry("unmount", UnmountCommand::new),
+                  new Entry("activity", ActivityCommand::new),
+                  new Entry("undo", UndoCommand::new),
                   new Entry("version", VersionCommand::new),
                   new Entry("trash", TrashCommand::new),
                   new Entry("snapshot", SnapshotCommand::new),

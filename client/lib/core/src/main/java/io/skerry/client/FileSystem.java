@@ -246,6 +246,9 @@ public interface FileSystem {
   /// Returns the API for listing, reading and restoring earlier contents of files.
   FileVersions versions();
 
+  /// Returns the API for finding out who changed what.
+  FileActivity activity();
+
   /// Returns access to shared directories.
   Shares shares();
 

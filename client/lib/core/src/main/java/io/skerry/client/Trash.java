@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
 import java.util.List;
+import java.util.Optional;
 
 /// Deleted files that can still be restored. Enable the trash with `ClusterAdmin.updateNamespace`.
 /// Thread-safe.
@@ -29,6 +30,13 @@ public interface Trash {
 
   /// Like [#restore(TrashedFile)], but to another path in the same namespace.
   FileStatus restore(TrashedFile file, String target) throws SkerryException;
+
+  /// Like [#restore(TrashedFile)] for entries of one namespace, in order and hundreds per request.
+  /// Each entry fails alone.
+  ///
+  /// @return for each entry, its failure if it had one
+  List<Optional<SkerryException>> restoreAll(String namespace, List<TrashedFile> files)
+      throws SkerryException;
 
   /// Permanently deletes entries of one namespace. Skips those that no longer exist or that the
   /// caller may not delete.

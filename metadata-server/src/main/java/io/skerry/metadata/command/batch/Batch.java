@@ -124,7 +124,7 @@ public final class Batch {
       if (!check.admits(overlay)) {
         return Optional.empty();
       }
-      feed.add(overlay, pending, entries, submission.caller().principal());
+      feed.add(overlay, pending, entries, submission.caller().cause(0));
       pending.merge(overlay);
     }
     return Optional.of(outcome);

@@ -86,19 +86,36 @@ public record FeedBatch(
   ///
   /// @param from the previous location of a renamed entry
   /// @param subject the inode's state after the change, or before it for a removal
-  /// @param principal the principal that made the change
   /// @param replaced for a removal, whether another entry took the name in the same command
   public record Event(
       Kind kind,
       Location location,
       Location from,
       Subject subject,
-      String principal,
-      boolean replaced) {
-    /// Creates an event that is not a replacement.
-    public Event(Kind kind, Location location, Location from, Subject subject, String principal) {
-      this(kind, location, from, subject, principal, false);
+      Cause cause,
+      boolean replaced,
+      Prior prior) {}
+
+  /// The request that made a change.
+  ///
+  /// @param undoes sequence number of the event that it reverses; otherwise 0
+  public record Cause(String principal, Author author, long undoes) {
+    /// Returns the name of the user, which for an unknown author is that of the principal.
+    public String user() {
+      return author.user().isEmpty()
+          ? principal.substring(principal.indexOf('/') + 1)
+          : author.user();
     }
+  }
+
+  /// What is needed to reverse an event.
+  ///
+  /// @param version the inode's data version before a change of content or a removal; otherwise 0
+  /// @param empty whether the file had no data, or the directory no entries
+  /// @param trash the trash entry that a removal created; otherwise 0
+  /// @param permissions whether the owner, mode, ACLs or shares changed
+  public record Prior(long version, boolean empty, long trash, boolean permissions) {
+    public static final Prior NONE = new Prior(0, false, 0, false);
   }
 
   /// The inode that an event concerns.
@@ -110,6 +127,11 @@ public record FeedBatch(
   /// Returns the sequence number of the first event.
   public long first() {
     return last - events.size() + 1;
+  }
+
+  /// Returns the event with a sequence number from [#first] to [#last].
+  public Event event(long number) {
+    return events.get((int) (number - first()));
   }
 
   /// Returns whether a location is in a directory or its descendants.
@@ -130,7 +152,9 @@ public record FeedBatch(
     }
     for (Event event : events) {
       bytes +=
-          bytes(event.location().name()) + bytes(event.from().name()) + bytes(event.principal());
+          bytes(event.location().name())
+              + bytes(event.from().name())
+              + bytes(event.cause().principal());
     }
     return bytes;
   }

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.feed.Author;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -162,11 +163,23 @@ public final class RequestResolver {
     if (PeerCertificate.CURRENT.get().isLink()) {
       return visitor(snapshot().withHomes(authenticated, user.uid()));
     }
-    return Optional.ofNullable(Impersonation.CLAIM.get())
-        .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
-        .orElseGet(() -> snapshot().withHomes(authenticated, user.uid()))
+    Caller effective =
+        Optional.ofNullable(Impersonation.CLAIM.get())
+            .map(claim ->
+                ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
+            .orElseGet(() -> snapshot().withHomes(authenticated, user.uid()));
+    String author = effective.uid() == user.uid() ? user.name() : names.user(effective.uid());
+    return effective
         .withNames(names)
-        .withWithdrawals(withdrawn);
+        .withWithdrawals(withdrawn)
+        .withAuthor(new Author(author, credential().map(this::device)));
+  }
+
+  /// The rows of access tokens are not in memory, so only their IDs are recorded.
+  private Author.Device device(PresentedCredential own) {
+    String note =
+        snapshot().credential(own.kind(), own.id()).map(it -> it.terms().note()).orElse("");
+    return new Author.Device(own.kind(), own.id(), note);
   }
 
   /// The limits of a link come from its row, so they end with it or with its namespace's consent.

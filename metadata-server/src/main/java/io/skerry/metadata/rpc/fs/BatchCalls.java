@@ -57,10 +57,7 @@ final class BatchCalls {
       RequestId id, FileRef root, FileCalls.ResolvedFile resolved, long nowNanos) {}
 
   void apply(ApplyBatchRequest request, Responses.PendingCall<ApplyBatchReply> call) {
-    if (request.getEntriesCount() == 0 || request.getEntriesCount() > CommandSequence.MAX_STEPS) {
-      throw RpcException.invalid(
-          "a batch must have 1 to " + CommandSequence.MAX_STEPS + " entries");
-    }
+    FileCalls.requireStepCount(request.getEntriesCount());
     FileRef root =
         FileRef.newBuilder().setNamespace(request.getEntries(0).getFile().getNamespace()).build();
     Scope scope = new Scope(request.getId(), root, files.resolve(root), mutations.nowNanos());

@@ -216,7 +216,7 @@ public final class FeedHandlers implements BindableService {
     return reply.build();
   }
 
-  private static FeedEvent event(FollowFeed.VisibleEvent visible) {
+  static FeedEvent event(FollowFeed.VisibleEvent visible) {
     FeedEvent.Builder event =
         FeedEvent.newBuilder()
             .setSequence(visible.number())
@@ -230,7 +230,7 @@ public final class FeedHandlers implements BindableService {
             .setNonEmpty(visible.event().subject().hasChildren())
             .setReplaced(visible.event().replaced())
             .setTimeNanos(visible.timeNanos())
-            .setPrincipal(visible.event().principal());
+            .setPrincipal(visible.event().cause().principal());
     visible
         .from()
         .ifPresent(from -> event.setFromPath(from.path()).setFromParent(from.parent().value()));

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.file.Inode;
@@ -18,11 +19,14 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StepsReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.time.Duration;
@@ -57,6 +61,40 @@ final class FileCalls {
     RequestResolver.Location location = resolver.locateFiles(file.getNamespace(), staleness, path);
     Caller caller = resolver.caller(location);
     return new ResolvedFile(caller, location, target(file, location, caller));
+  }
+
+  ResolvedFile resolveRoot(String namespace) {
+    return resolve(FileRef.newBuilder().setNamespace(namespace).build());
+  }
+
+  static void requireStepCount(int steps) {
+    if (steps == 0 || steps > CommandSequence.MAX_STEPS) {
+      throw RpcException.invalid(
+          "a batch must have 1 to " + CommandSequence.MAX_STEPS + " entries");
+    }
+  }
+
+  /// Submits a [CommandSequence] and responds with the error of each executed step.
+  void submitSteps(
+      ResolvedFile resolved,
+      RequestId id,
+      List<ClientCommand> steps,
+      Responses.PendingCall<StepsReply> call) {
+    submit(
+        resolved,
+        id,
+        new CommandSequence(resolved.target().namespace(), steps),
+        call,
+        (applied, _) -> {
+          StepsReply.Builder reply = StepsReply.newBuilder();
+          for (Outcome outcome : CommandSequence.stepOutcomes(applied.outcome())) {
+            ErrorDetail.Builder result = reply.addResultsBuilder();
+            if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)) {
+              result.setCode(code.number()).setMessage(message);
+            }
+          }
+          return reply.build();
+        });
   }
 
   /// Resolves the second file of a mutation, which must be in the same namespace as the first.

@@ -18,11 +18,12 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.proto.rpc.EmptyTrashReply;
 import io.skerry.proto.rpc.EmptyTrashRequest;
-import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListTrashReply;
 import io.skerry.proto.rpc.ListTrashRequest;
+import io.skerry.proto.rpc.RestoreTrashEntriesRequest;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StepsReply;
 import io.skerry.proto.rpc.TrashEntry;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
@@ -48,13 +49,14 @@ public final class TrashHandlers implements BindableService {
     return new ServiceBuilder(TrashServiceGrpc.getServiceDescriptor())
         .unary(TrashServiceGrpc.getListTrashMethod(), this::list)
         .async(TrashServiceGrpc.getRestoreTrashMethod(), this::restoreTrash)
+        .async(TrashServiceGrpc.getRestoreTrashEntriesMethod(), this::restoreEntries)
         .async(TrashServiceGrpc.getEmptyTrashMethod(), this::emptyTrash)
         .build();
   }
 
   private ListTrashReply list(ListTrashRequest request) {
     BlockingPolicy.requireBlockingThread();
-    FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
+    FileCalls.ResolvedFile resolved = files.resolveRoot(request.getNamespace());
     StringBuilder path = new StringBuilder();
     request.getNamesList().forEach(name -> path.append('/').append(RequestMapper.name(name)));
     long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
@@ -75,10 +77,6 @@ public final class TrashHandlers implements BindableService {
           page.entries().forEach(found -> reply.addEntries(entry(found, viewer)));
           return reply.build();
         });
-  }
-
-  private static FileRef root(String namespace) {
-    return FileRef.newBuilder().setNamespace(namespace).build();
   }
 
   private TrashEntry entry(ListTrash.Entry found, Viewer viewer) {
@@ -110,8 +108,22 @@ public final class TrashHandlers implements BindableService {
     files.submitForStat(resolved, request.getId(), command, call);
   }
 
+  private void restoreEntries(
+      RestoreTrashEntriesRequest request, Responses.PendingCall<StepsReply> call) {
+    FileCalls.requireStepCount(request.getNumbersCount());
+    FileCalls.ResolvedFile resolved = files.resolveRoot(request.getNamespace());
+    int namespace = resolved.target().namespace();
+    long now = mutations.nowNanos();
+    List<ClientCommand> steps =
+        request.getNumbersList().stream()
+            .<ClientCommand>map(
+                it -> new RestoreTrash(now, resolved.caller(), namespace, it, Optional.empty()))
+            .toList();
+    files.submitSteps(resolved, request.getId(), steps, call);
+  }
+
   private void emptyTrash(EmptyTrashRequest request, Responses.PendingCall<EmptyTrashReply> call) {
-    FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
+    FileCalls.ResolvedFile resolved = files.resolveRoot(request.getNamespace());
     int namespace = resolved.location().namespace().id();
     List<Long> numbers = request.getNumbersList();
     EmptyTrash command =

@@ -26,7 +26,7 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// gRPC handlers that list and purge file versions.
+/// gRPC handlers that list and purge file versions, and list and undo changes.
 public final class VersionHandlers implements BindableService {
   /// The names and versions examined for one page.
   private static final int PAGE_BUDGET = 2_000;
@@ -34,11 +34,13 @@ public final class VersionHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final FileCalls files;
+  private final ActivityHandlers activity;
 
   public VersionHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.files = new FileCalls(shared);
+    this.activity = new ActivityHandlers(shared);
   }
 
   @Override
@@ -47,6 +49,8 @@ public final class VersionHandlers implements BindableService {
         .unary(VersionServiceGrpc.getListVersionsMethod(), this::list)
         .unary(VersionServiceGrpc.getListVersionedNamesMethod(), this::listNames)
         .async(VersionServiceGrpc.getPurgeVersionsMethod(), this::purge)
+        .unary(VersionServiceGrpc.getListActivityMethod(), activity::list)
+        .async(VersionServiceGrpc.getUndoChangesMethod(), activity::undo)
         .build();
   }
 

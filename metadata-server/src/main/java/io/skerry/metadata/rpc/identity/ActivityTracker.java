@@ -11,7 +11,6 @@ import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.GatewayServiceGrpc;
-import io.skerry.proto.rpc.PartnerServiceGrpc;
 import io.skerry.proto.rpc.RecordActivityRequest;
 import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -30,14 +29,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/// Notes which credentials this server's callers use, and reports each at most once in
-/// [#RESOLUTION]. Calls that an idle client makes do not count. Must run after authentication.
-/// Thread-safe.
+/// Notes which credentials this server's callers use, and reports the latest use of each at most
+/// once in [#RESOLUTION]. Calls that an idle client makes do not count. Must run after
+/// authentication. Thread-safe.
 public final class ActivityTracker implements ServerInterceptor {
   /// How often [#report] should run, and thus the activity that a restart loses.
   public static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
-  static final Duration RESOLUTION = Duration.ofMinutes(10);
+  static final Duration RESOLUTION = Duration.ofSeconds(10);
 
   private static final int MAX_PER_REPORT = 500;
 
@@ -57,16 +56,15 @@ public final class ActivityTracker implements ServerInterceptor {
           GatewayServiceGrpc.getRegisterGatewayMethod().getFullMethodName(),
           SyncJobServiceGrpc.getReportSyncJobMethod().getFullMethodName());
 
-  /// Always reported, so that a use after a link's creation shows that a device knows the partner.
-  private static final String LOCATE =
-      PartnerServiceGrpc.getLocateNamespacesMethod().getFullMethodName();
-
   private record Source(PeerIdentity identity, Optional<PresentedCredential> credential) {}
 
-  private record Use(long atMillis, boolean reported) {}
-
   private final InstantSource clock;
-  private final Map<Source, Use> recent = new ConcurrentHashMap<>();
+
+  /// The time of each credential's latest use that has not been stored.
+  private final Map<Source, Long> unreported = new ConcurrentHashMap<>();
+
+  /// When each credential was last reported, if that was recently.
+  private final Map<Source, Long> reported = new HashMap<>();
 
   public ActivityTracker(InstantSource clock) {
     this.clock = clock;
@@ -90,12 +88,7 @@ public final class ActivityTracker implements ServerInterceptor {
     if ((identity.role().isUser() || credential.isPresent())
         && !BACKGROUND_SERVICES.contains(String.valueOf(method.getServiceName()))
         && !BACKGROUND_METHODS.contains(method.getFullMethodName())) {
-      Source source = new Source(identity, credential);
-      if (method.getFullMethodName().equals(LOCATE)) {
-        recent.put(source, new Use(clock.millis(), /* reported= */ false));
-      } else if (!recent.containsKey(source)) {
-        recent.putIfAbsent(source, new Use(clock.millis(), /* reported= */ false));
-      }
+      unreported.put(new Source(identity, credential), clock.millis());
     }
   }
 
@@ -104,27 +97,26 @@ public final class ActivityTracker implements ServerInterceptor {
   /// @param store returns whether it succeeded; otherwise the next call sends them again
   public void report(Predicate<RecordActivityRequest> store) {
     long now = clock.millis();
-    recent
-        .values()
-        .removeIf(it -> it.reported() && Math.abs(now - it.atMillis()) >= RESOLUTION.toMillis());
-    Map<Source, Use> sent = new HashMap<>();
+    reported.values().removeIf(it -> Math.abs(now - it) >= RESOLUTION.toMillis());
+    Map<Source, Long> sent = new HashMap<>();
     RecordActivityRequest.Builder request = RecordActivityRequest.newBuilder();
-    recent.forEach((source, use) -> {
-      if (!use.reported() && sent.size() < MAX_PER_REPORT) {
-        sent.put(source, new Use(use.atMillis(), /* reported= */ true));
-        request.addActivities(info(source, use));
+    unreported.forEach((source, millis) -> {
+      if (!reported.containsKey(source) && sent.size() < MAX_PER_REPORT) {
+        sent.put(source, millis);
+        request.addActivities(info(source, millis));
       }
     });
     if (!sent.isEmpty() && store.test(request.build())) {
-      recent.putAll(sent);
+      sent.forEach(unreported::remove);
+      sent.keySet().forEach(source -> reported.put(source, now));
     }
   }
 
-  private static ActivityInfo info(Source source, Use use) {
+  private static ActivityInfo info(Source source, long millis) {
     ActivityInfo.Builder info =
         ActivityInfo.newBuilder()
             .setHolder(Credential.holder(source.identity().role(), source.identity().name()))
-            .setAtMillis(use.atMillis());
+            .setAtMillis(millis);
     source
         .credential()
         .ifPresent(it ->

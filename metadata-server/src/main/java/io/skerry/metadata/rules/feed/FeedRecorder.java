@@ -4,15 +4,20 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.feed.Author;
+import io.skerry.metadata.model.feed.FeedBatch.Cause;
 import io.skerry.metadata.model.feed.FeedBatch.Kind;
+import io.skerry.metadata.model.feed.FeedBatch.Prior;
 import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,32 +34,70 @@ public final class FeedRecorder {
   private final Map<Integer, FeedWriter> writers = new TreeMap<>();
 
   /// An existing inode whose data or attributes changed.
-  private record Changed(Kind kind, Inode inode) {}
+  private record Changed(Kind kind, Inode previous, Inode inode) {}
 
   /// Records the events of a command that is about to be merged into the batch.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
-  public void add(Overlay overlay, StateReader before, DentryChanges entries, String principal) {
+  public void add(Overlay overlay, StateReader before, DentryChanges entries, Cause request) {
     Map<RowKey<?>, Optional<Row>> inodes = overlay.changed(Table.INODE);
     if (inodes.isEmpty()) {
       return;
     }
+    boolean reversible = before.hasFormat(FormatLevel.RELEASE_0_2);
+    Cause cause = reversible ? request : new Cause(request.principal(), Author.UNKNOWN, 0);
     Set<InodeId> newInodes = newInodes(before, entries);
     List<Changed> changed = modifiedInodes(overlay, before, entries, newInodes);
     for (Dentry entry : entries.removed()) {
       if (sameChild(entries.added(), entry).isEmpty()) {
         boolean replaced = sameName(entries.added(), entry).isPresent();
-        writerFor(entry.namespace()).removed(overlay, entry, principal, replaced);
+        Prior prior = reversible ? beforeRemoval(overlay, before, entry) : Prior.NONE;
+        writerFor(entry.namespace()).removed(overlay, entry, cause, replaced, prior);
       }
     }
     for (Dentry entry : whiteoutsLast(entries)) {
       boolean created = newInodes.contains(entry.child()) || wasUnlinked(before, entry);
-      recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, principal);
+      recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, cause);
     }
     changed.forEach(change ->
         writerFor(change.inode().namespace())
-            .changed(overlay, change.kind(), change.inode(), principal));
+            .changed(
+                overlay,
+                change.kind(),
+                change.inode(),
+                cause,
+                reversible ? prior(change) : Prior.NONE));
+  }
+
+  private static Prior beforeRemoval(Overlay overlay, StateReader before, Dentry entry) {
+    long trash = 0;
+    for (Optional<Row> row : overlay.changed(Table.TRASH).values()) {
+      if (row.orElse(null) instanceof TrashedInode it && it.inode().equals(entry.child())) {
+        trash = it.number();
+      }
+    }
+    Inode removed = before.get(entry.childKey()).orElseThrow();
+    return new Prior(removed.version(), isEmpty(removed), trash, /* permissions= */ false);
+  }
+
+  private static Prior prior(Changed change) {
+    Inode previous = change.previous();
+    return change.kind() == Kind.CONTENT
+        ? new Prior(previous.version(), isEmpty(previous), 0, /* permissions= */ false)
+        : new Prior(0, /* empty= */ false, 0, !samePermissions(previous, change.inode()));
+  }
+
+  private static boolean isEmpty(Inode inode) {
+    return (inode.isDirectory() ? inode.children() : inode.size()) == 0;
+  }
+
+  /// A move changes an inode's offer, which is not a change of its own.
+  private static boolean samePermissions(Inode previous, Inode current) {
+    return previous.ownership().equals(current.ownership())
+        && previous.extras().acl() == current.extras().acl()
+        && previous.extras().defaultAcl() == current.extras().defaultAcl()
+        && previous.sharing().grants().equals(current.sharing().grants());
   }
 
   /// Orders the added entries so that a move precedes a new entry under its former name.
@@ -79,7 +122,7 @@ public final class FeedRecorder {
 
   /// @param kindIfNew the event kind to use unless the entry was renamed
   private void recordAdded(
-      Overlay overlay, DentryChanges entries, Dentry entry, Kind kindIfNew, String principal) {
+      Overlay overlay, DentryChanges entries, Dentry entry, Kind kindIfNew, Cause cause) {
     Optional<Dentry> from = sameChild(entries.removed(), entry);
     Kind kind = kindIfNew;
     if (from.isPresent()) {
@@ -89,7 +132,7 @@ public final class FeedRecorder {
               .isPresent();
       kind = swapped ? Kind.EXCHANGED : Kind.MOVED;
     }
-    writerFor(entry.namespace()).added(overlay, kind, entry, from, principal);
+    writerFor(entry.namespace()).added(overlay, kind, entry, from, cause);
   }
 
   private static Optional<Dentry> sameChild(List<Dentry> entries, Dentry entry) {
@@ -148,7 +191,7 @@ public final class FeedRecorder {
           writer.changed(current.id());
         }
         kind(previous.get(), current, modifiedParents.contains(current.id()), attributes)
-            .ifPresent(kind -> changed.add(new Changed(kind, current)));
+            .ifPresent(kind -> changed.add(new Changed(kind, previous.get(), current)));
       }
     }
     return changed;
@@ -177,9 +220,7 @@ public final class FeedRecorder {
     InodeExtras old = previous.extras();
     InodeExtras extras = current.extras();
     boolean permissions =
-        !previous.ownership().equals(current.ownership())
-            || old.acl() != extras.acl()
-            || old.defaultAcl() != extras.defaultAcl()
+        !samePermissions(previous, current)
             || !old.sharing().withSaves(extras.sharing().saves()).equals(extras.sharing());
     boolean times =
         !entriesChanged

@@ -1,9 +1,11 @@
 package io.skerry.metadata.rules.feed;
 
 import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch.Cause;
 import io.skerry.metadata.model.feed.FeedBatch.Event;
 import io.skerry.metadata.model.feed.FeedBatch.Kind;
 import io.skerry.metadata.model.feed.FeedBatch.Location;
+import io.skerry.metadata.model.feed.FeedBatch.Prior;
 import io.skerry.metadata.model.feed.FeedBatch.Subject;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
@@ -65,36 +67,31 @@ final class FeedWriter {
     }
   }
 
-  void removed(StateReader state, Dentry entry, String principal, boolean replaced) {
+  void removed(StateReader state, Dentry entry, Cause cause, boolean replaced, Prior prior) {
     Subject subject = new Subject(entry.child(), entry.type(), 0, 0, /* hasChildren= */ false);
     Location location = locationOf(state, entry);
-    write(new Event(Kind.REMOVED, location, Location.NONE, subject, principal, replaced));
+    write(new Event(Kind.REMOVED, location, Location.NONE, subject, cause, replaced, prior));
   }
 
-  void added(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, String principal) {
+  void added(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, Cause cause) {
     Inode inode = state.get(Inode.key(namespace, entry.child())).orElseThrow();
     Location old = from.map(entryBefore -> locationOf(state, entryBefore)).orElse(Location.NONE);
     Location location = locationOf(state, entry);
     if (kind == Kind.MOVED && !location.exists()) {
       // The target is nested too deeply.
-      removed(state, from.orElseThrow(), principal, /* replaced= */ false);
+      removed(state, from.orElseThrow(), cause, /* replaced= */ false, Prior.NONE);
     }
-    write(new Event(kind, location, old, subjectOf(inode), principal));
+    write(new Event(kind, location, old, subjectOf(inode), cause, false, Prior.NONE));
   }
 
   /// Records a data or attribute change, once per link.
-  void changed(StateReader state, Kind kind, Inode inode, String principal) {
+  void changed(StateReader state, Kind kind, Inode inode, Cause cause, Prior prior) {
     if (inode.links() == 0 || inode.parent() == 0) {
       return;
     }
     int parent = position(state, new InodeId(inode.parent()));
-    write(
-        new Event(
-            kind,
-            new Location(parent, inode.extras().name()),
-            Location.NONE,
-            subjectOf(inode),
-            principal));
+    Location primary = new Location(parent, inode.extras().name());
+    write(new Event(kind, primary, Location.NONE, subjectOf(inode), cause, false, prior));
     if (inode.isDirectory() || inode.links() == 1) {
       return;
     }
@@ -104,7 +101,7 @@ final class FeedWriter {
         return;
       }
       Location location = new Location(position(state, name.parent()), name.name().value());
-      write(new Event(kind, location, Location.NONE, subjectOf(inode), principal));
+      write(new Event(kind, location, Location.NONE, subjectOf(inode), cause, false, prior));
     }
   }
 

@@ -2,6 +2,8 @@ package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.account.LinkedAccount;
 import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.feed.Author;
+import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Share;
@@ -33,6 +35,7 @@ import java.util.stream.Collectors;
 /// @param withdrawn tells the IDs of the shares that have been removed, wherever an inode has them
 /// @param link present if the caller is the visitor of a share link that the user created
 /// @param homes the clusters at which the user is at home; see [Roles#audience]
+/// @param author what the change feed records about the caller
 public record Caller(
     String principal,
     int uid,
@@ -44,7 +47,8 @@ public record Caller(
     AccountNames names,
     LongPredicate withdrawn,
     Optional<LinkScope> link,
-    Set<String> homes) {
+    Set<String> homes,
+    Author author) {
 
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
@@ -76,7 +80,8 @@ public record Caller(
         AccountNames.NUMERIC,
         _ -> false,
         Optional.empty(),
-        Collections.singleton(Roles.LOCAL));
+        Collections.singleton(Roles.LOCAL),
+        Author.UNKNOWN);
   }
 
   /// Creates a caller without a token scope.
@@ -206,7 +211,8 @@ public record Caller(
         names,
         withdrawn,
         link,
-        homes);
+        homes,
+        author);
   }
 
   /// Returns this caller's user with the same roles and shares, but outside the directory too.
@@ -223,17 +229,32 @@ public record Caller(
         names,
         withdrawn,
         Optional.empty(),
-        homes);
+        homes,
+        author);
   }
 
   public Caller withNames(AccountNames changed) {
     return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, changed, withdrawn, link, homes);
+        principal, uid, gid, groups, superuser, scope, grants, changed, withdrawn, link, homes,
+        author);
+  }
+
+  public Caller withAuthor(Author changed) {
+    return new Caller(
+        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, homes,
+        changed);
+  }
+
+  /// Returns the cause of this caller's change.
+  ///
+  /// @param undoes see [FeedBatch.Cause#undoes]
+  public FeedBatch.Cause cause(long undoes) {
+    return new FeedBatch.Cause(principal, author, undoes);
   }
 
   public Caller withWithdrawals(LongPredicate changed) {
     return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, names, changed, link, homes);
+        principal, uid, gid, groups, superuser, scope, grants, names, changed, link, homes, author);
   }
 
   /// @param keys the identities of the caller's account
@@ -244,7 +265,8 @@ public record Caller(
             .map(it -> it.home().equals(cluster) ? Roles.LOCAL : it.home())
             .collect(Collectors.toUnmodifiableSet());
     return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, changed);
+        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, changed,
+        author);
   }
 
   /// Returns the caller's user with a restricted credential, which is never a superuser.
@@ -260,7 +282,8 @@ public record Caller(
         names,
         withdrawn,
         Optional.empty(),
-        homes);
+        homes,
+        author);
   }
 
   /// Returns the visitor of a link that this caller's user created.
@@ -278,6 +301,7 @@ public record Caller(
         names,
         withdrawn,
         Optional.of(through),
-        homes);
+        homes,
+        author);
   }
 }

@@ -26,7 +26,7 @@ class ActivityTrackerTest {
   private final ActivityTracker tracker = new ActivityTracker(() -> now);
 
   @Test
-  void reportsEachCredentialOncePerResolution() {
+  void reportsTheLatestUseOncePerResolution() {
     call(STAT, "a");
     call(STAT, "a");
     assertEquals(List.of("a@1000"), report(true));
@@ -34,12 +34,12 @@ class ActivityTrackerTest {
     now = now.plus(ActivityTracker.RESOLUTION).minusMillis(1);
     call(STAT, "a");
     call(STAT, "b");
-    assertEquals(List.of("b@600999"), report(true));
+    assertEquals(List.of("b@10999"), report(true));
 
     now = now.plusMillis(1);
+    assertEquals(List.of("a@10999"), report(true));
+    now = now.plus(ActivityTracker.RESOLUTION);
     assertEquals(List.of(), report(true));
-    call(STAT, "a");
-    assertEquals(List.of("a@601000"), report(true));
   }
 
   @Test

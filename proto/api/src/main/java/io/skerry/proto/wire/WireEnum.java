@@ -4,6 +4,7 @@ import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.WireAccountState;
+import io.skerry.proto.rpc.WireActivityAction;
 import io.skerry.proto.rpc.WireAdminState;
 import io.skerry.proto.rpc.WireAuditOutcome;
 import io.skerry.proto.rpc.WireCredentialKind;
@@ -20,6 +21,7 @@ import io.skerry.proto.rpc.WireSnapshotSource;
 import io.skerry.proto.rpc.WireSubjectKind;
 import io.skerry.proto.rpc.WireSyncJobState;
 import io.skerry.proto.types.AccountState;
+import io.skerry.proto.types.ActivityAction;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.AuditOutcome;
 import io.skerry.proto.types.CredentialKind;
@@ -42,6 +44,8 @@ import java.util.Optional;
 public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
   public static final WireEnum<Role, WireRole> ROLE =
       new WireEnum<>(Role.class, WireRole.class, "ROLE_");
+  public static final WireEnum<ActivityAction, WireActivityAction> ACTIVITY_ACTION =
+      new WireEnum<>(ActivityAction.class, WireActivityAction.class, "ACTIVITY_ACTION_");
   public static final WireEnum<CredentialKind, WireCredentialKind> CREDENTIAL_KIND =
       new WireEnum<>(CredentialKind.class, WireCredentialKind.class, "CREDENTIAL_KIND_");
   public static final WireEnum<TokenScope.Privilege, WirePrivilege> PRIVILEGE =

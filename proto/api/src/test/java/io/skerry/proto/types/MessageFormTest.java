@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.skerry.proto.mirror.Account;
 import io.skerry.proto.mirror.Mirror;
 import io.skerry.proto.rpc.AccessServiceOuterClass;
+import io.skerry.proto.rpc.Activity;
 import io.skerry.proto.rpc.AttributeServiceOuterClass;
 import io.skerry.proto.rpc.AuditServiceOuterClass;
 import io.skerry.proto.rpc.BackupServiceOuterClass;
@@ -82,6 +83,7 @@ final class MessageFormTest {
           ClientServiceOuterClass.getDescriptor(),
           ClusterServiceOuterClass.getDescriptor(),
           Common.getDescriptor(),
+          Activity.getDescriptor(),
           FeedServiceOuterClass.getDescriptor(),
           KeyServiceOuterClass.getDescriptor(),
           LockServiceOuterClass.getDescriptor(),

@@ -181,8 +181,9 @@ public record MetadataConfig(
   /// Retention of change events.
   public record ChangeFeed(
       @Key(
-              doc = "How long change events remain available to watchers.",
-              defaultValue = "7d",
+              doc =
+                  "How long changes remain available to watchers, skerry activity and skerry undo.",
+              defaultValue = "30d",
               min = "1h",
               max = "3650d",
               clusterWide = true)
@@ -191,7 +192,7 @@ public record MetadataConfig(
               doc =
                   "Maximum number of events retained per namespace, at about 150 bytes each."
                       + " Fewer are retained if they average more than 512 bytes.",
-              defaultValue = "1000000",
+              defaultValue = "10000000",
               min = "100",
               max = "1000000000",
               clusterWide = true)

@@ -11,7 +11,6 @@ import io.skerry.client.admin.AuditRecord;
 import io.skerry.proto.types.AuditOutcome;
 import io.skerry.proto.types.Labeled;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -68,20 +67,14 @@ public final class AuditCommand extends Subcommand {
             user,
             String.join(" ", words),
             result.map(AuditCommand::outcome),
-            since.map(AuditCommand::time),
-            until.map(AuditCommand::time));
+            since.map(Quantity::parseTimeOrAge),
+            until.map(Quantity::parseTimeOrAge));
     return AdminRunner.run(context(), cluster -> print(cluster.searchAudit(query, limit)));
   }
 
   private static AuditOutcome outcome(String text) {
     return Labeled.parse(AuditOutcome.class, text)
         .orElseThrow(() -> CommandException.usage("--result must be done, denied or failed"));
-  }
-
-  private static Instant time(String text) {
-    return text.matches("[0-9].*[a-y]")
-        ? Instant.now().minus(Quantity.parseDuration(text))
-        : Quantity.parseTime(text);
   }
 
   private void print(AuditPage page) throws IOException {

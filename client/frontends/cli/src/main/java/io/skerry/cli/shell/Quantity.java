@@ -103,6 +103,13 @@ public final class Quantity {
     }
   }
 
+  /// Like [#parseTime], and also accepts an age such as `12h`.
+  public static Instant parseTimeOrAge(String text) {
+    return text.matches("[0-9].*[a-y]")
+        ? Instant.now().minus(parseDuration(text))
+        : parseTime(text);
+  }
+
   /// Formats a duration in the syntax of [#parseDuration].
   public static String formatDuration(Duration time) {
     return Units.formatDuration(Duration.ofSeconds(time.toSeconds()));

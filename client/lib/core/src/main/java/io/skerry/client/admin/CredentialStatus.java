@@ -13,7 +13,7 @@ import java.util.Optional;
 /// @param user the user that it authenticates as, or the name of a gateway
 /// @param role always `USER` except for devices and browser sessions
 /// @param note description given at creation; for a device, by default its host name
-/// @param lastActive its last request, to within ten minutes; empty if it has not been used
+/// @param lastActive its last request, to within 15 seconds; empty if it has not been used
 /// @param expires empty if it is valid until it is revoked
 /// @param scope restrictions on the user's permissions
 /// @param createdBy ID of the device from which it was created or invited; empty if unknown

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param role from [ClusterAdmin#whoAmI], the role of the caller's certificate; in a list for an
 ///   administrator or operator, the highest role of the user's devices and browser sessions
 /// @param lastActive in a list for an administrator or operator, the user's last request, to within
-///   ten minutes
+///   15 seconds
 /// @param revokedAt certificates issued up to this time are rejected; empty if never revoked
 /// @param impersonationRanges uids that the user may impersonate in file operations
 /// @param provider empty for a local account, and unless the caller is this user, an operator or an

@@ -8,6 +8,7 @@ import io.skerry.client.ConsoleGateway;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.DirectoryListing;
+import io.skerry.client.FileActivity;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLocks;
@@ -40,6 +41,7 @@ import io.skerry.client.internal.admin.QuotaCalls;
 import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.lock.LockCalls;
+import io.skerry.client.internal.namespace.ActivityCalls;
 import io.skerry.client.internal.namespace.AttributeCalls;
 import io.skerry.client.internal.namespace.DataLocationCalls;
 import io.skerry.client.internal.namespace.DirectoryPage;
@@ -68,6 +70,7 @@ import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.s3.Bucket;
 import io.skerry.client.s3.Gateway;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.ChangeLog;
 import io.skerry.client.spi.HostAccount;
 import io.skerry.client.spi.LinkedInodes;
 import io.skerry.client.spi.NamespaceSite;
@@ -487,6 +490,11 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
+  public FileActivity activity() {
+    return new ActivityCalls(calls);
+  }
+
+  @Override
   public Shares shares() {
     return new ShareCalls(calls);
   }
@@ -819,6 +827,9 @@ final class RemoteFileSystem implements FileSystem {
     }
     if (type == HostAccount.Source.class) {
       return type.cast(new HostAccountCalls(calls));
+    }
+    if (type == ChangeLog.class) {
+      return type.cast(new ActivityCalls(calls));
     }
     if (type == LinkedInodes.class) {
       return type.cast(new RemoteLinkedInodes(calls));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// The trash holds `/n/d`, removed entry by entry. An entry's ID is its time of removal in seconds.
@@ -41,14 +42,25 @@ final class TrashTreeRestoreTest implements Trash {
   }
 
   @Override
-  public FileStatus restore(TrashedFile file) throws SkerryException {
-    ErrorCode refusal = refusals.get(file.path());
-    if (refusal != null) {
-      throw SkerryException.of(refusal, file.path());
+  public List<Optional<SkerryException>> restoreAll(String namespace, List<TrashedFile> files)
+      throws SkerryException {
+    List<Optional<SkerryException>> failures = new ArrayList<>();
+    for (TrashedFile file : files) {
+      ErrorCode refusal = refusals.get(file.path());
+      if (refusal == ErrorCode.UNAVAILABLE) {
+        throw SkerryException.of(refusal, file.path());
+      } else if (refusal == null) {
+        entries.remove(file);
+        restored.add(file.id());
+      }
+      failures.add(Optional.ofNullable(refusal).map(it -> SkerryException.of(it, file.path())));
     }
-    entries.remove(file);
-    restored.add(file.id());
-    return file.status();
+    return failures;
+  }
+
+  @Override
+  public FileStatus restore(TrashedFile file) {
+    throw new AssertionError("entries are restored in batches");
   }
 
   @Override

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "list",
     header = "List the users.",
     description =
-        "Administrators and operators also see the last activity, to within ten minutes, and the"
+        "Administrators and operators also see the last activity, to within 15 seconds, and the"
             + " highest role of each user's devices and browser sessions.",
     footer = {"  skerry user list", "  skerry user list --json"})
 public final class UserList extends AdminCommand {

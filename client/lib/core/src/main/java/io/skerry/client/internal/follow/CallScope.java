@@ -4,6 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.ShareStatus;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.spi.ChangeLog;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,7 @@ final class CallScope {
   static boolean isBoundToCluster(Object argument) {
     return argument instanceof TrashedFile
         || argument instanceof ShareStatus
+        || argument instanceof ChangeLog.Step
         || (argument instanceof String path && path.indexOf(0) >= 0)
         || (argument instanceof List<?> list
             && list.stream().anyMatch(CallScope::isBoundToCluster));

@@ -288,23 +288,27 @@ public final class RemoteChangeFeed implements ChangeFeed {
             : Optional.of(
                 new ChangeEvent.Origin(
                     resolve(watched, event.getFromPath()), event.getFromParent())),
-        new ChangeEvent.Subject(
-            event.getInode(),
-            event.getParent(),
-            FileType.ofNumber(event.getTypeValue()),
-            event.getSize(),
-            event.getVersion(),
-            event.getNonEmpty()),
+        subject(event),
         FileStatusMapper.instant(event.getTimeNanos()),
         event.getPrincipal(),
         cursor.at(event.getSequence()).text());
   }
 
-  private static String resolve(String watched, String path) {
+  static ChangeEvent.Subject subject(FeedEvent event) {
+    return new ChangeEvent.Subject(
+        event.getInode(),
+        event.getParent(),
+        FileType.ofNumber(event.getTypeValue()),
+        event.getSize(),
+        event.getVersion(),
+        event.getNonEmpty());
+  }
+
+  static String resolve(String watched, String path) {
     return path.isEmpty() ? watched : watched + '/' + path;
   }
 
-  private static ChangeEvent.Kind kind(FeedEvent event) {
+  static ChangeEvent.Kind kind(FeedEvent event) {
     return switch (event.getKind()) {
       case CREATED -> ChangeEvent.Kind.CREATED;
       case LINKED -> ChangeEvent.Kind.LINKED;

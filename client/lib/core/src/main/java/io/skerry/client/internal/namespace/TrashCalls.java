@@ -9,6 +9,7 @@ import io.skerry.proto.rpc.EmptyTrashRequest;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListTrashReply;
 import io.skerry.proto.rpc.ListTrashRequest;
+import io.skerry.proto.rpc.RestoreTrashEntriesRequest;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.TrashEntry;
@@ -107,6 +108,23 @@ public final class TrashCalls implements Trash {
   @Override
   public FileStatus restore(TrashedFile file, String target) throws SkerryException {
     return restore(file, Optional.of(RemotePath.parseBelowRoot(target)));
+  }
+
+  @Override
+  public List<Optional<SkerryException>> restoreAll(String namespace, List<TrashedFile> files)
+      throws SkerryException {
+    return StepSender.send(
+        calls,
+        namespace,
+        files,
+        TrashedFile::path,
+        TrashServiceGrpc.getRestoreTrashEntriesMethod(),
+        (id, part) ->
+            RestoreTrashEntriesRequest.newBuilder()
+                .setId(id)
+                .setNamespace(namespace)
+                .addAllNumbers(part.stream().map(TrashedFile::id).toList())
+                .build());
   }
 
   @Override
