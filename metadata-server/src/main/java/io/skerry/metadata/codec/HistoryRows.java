@@ -62,6 +62,8 @@ final class HistoryRows {
         .setInode(r.inode().value())
         .setGeneration(r.generation())
         .setAuthor(r.author())
+        .setChargedBytes(r.charge().bytes())
+        .addAllChargedQuotas(r.charge().quotas())
         .addAllNames(r.names().stream().map(HistoryRows::encodeName).toList())
         .addAllAncestors(r.ancestors().stream().map(HistoryRows::encodeAccess).toList())
         .setCreatedNanos(r.createdNanos())
@@ -192,7 +194,8 @@ final class HistoryRows {
         r.getCreatedNanos(),
         r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList(),
         r.getAuthor(),
-        r.hasObject() ? Optional.of(ObjectRows.version(r.getObject())) : Optional.empty());
+        r.hasObject() ? Optional.of(ObjectRows.version(r.getObject())) : Optional.empty(),
+        new FileVersion.Charge(r.getChargedBytes(), r.getChargedQuotasList()));
   }
 
   static Row index(RestorePointIndexRow r) {

@@ -27,6 +27,7 @@ final class QuotaRows {
         .setBytes(r.bytes())
         .setInodes(r.inodes())
         .setTrashCursor(r.trashCursor())
+        .setVersionBytes(r.versionBytes())
         .build();
   }
 
@@ -68,6 +69,7 @@ final class QuotaRows {
         new Namespace.Quota(r.getMaxBytes(), r.getMaxInodes()),
         r.getBytes(),
         r.getInodes(),
-        r.getTrashCursor());
+        r.getTrashCursor(),
+        r.getVersionBytes());
   }
 }

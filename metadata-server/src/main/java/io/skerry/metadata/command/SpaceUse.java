@@ -4,6 +4,9 @@ package io.skerry.metadata.command;
 public enum SpaceUse {
   /// Only deletes, releases or revokes something. Accepted when the disk is full.
   FREES,
+  /// Adds one of a limited number of rows with which a user signs in. Accepted when the disk is
+  /// full, so that the user can free space.
+  SIGNS_IN,
   /// May add or enlarge rows. When the disk is full, accepted only as administration by an
   /// administrator.
   USES,

@@ -53,6 +53,11 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     TRASH_EVICTION(21),
     /// 1 while storage nodes may still be freeing the space of evicted history.
     RECLAIMING_SPACE(28),
+    /// For the user whose uid is the scope: 1 while a write waits for the user's own history to be
+    /// evicted, and 2 once none is left.
+    SPACE_REQUEST(180),
+    /// Bytes of a namespace's file versions that count toward its quota.
+    VERSION_BYTES(181),
     /// ID up to which a namespace's file keys have been rewrapped after a rotation.
     KEYS_REWRAPPED(24),
     /// The oldest version of the namespace key that may still wrap a usable file key.

@@ -51,6 +51,7 @@ import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.feed.Author;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.AccessControl;
@@ -262,14 +263,38 @@ public final class SampleRows {
                   new FeedBatch.Location(1, "new"),
                   new FeedBatch.Location(0, "old"),
                   new FeedBatch.Subject(new InodeId(17), FileType.REGULAR, 5L << 40, 9, false),
-                  "user/alice"),
+                  new FeedBatch.Cause("user/alice", Author.UNKNOWN, 0),
+                  /* replaced= */ false,
+                  FeedBatch.Prior.NONE),
               new FeedBatch.Event(
                   FeedBatch.Kind.REMOVED,
                   new FeedBatch.Location(0, "gone"),
                   FeedBatch.Location.NONE,
                   new FeedBatch.Subject(new InodeId(18), FileType.DIRECTORY, 0, 0, true),
-                  "user/bob",
-                  /* replaced= */ true)));
+                  new FeedBatch.Cause("user/bob", Author.UNKNOWN, 0),
+                  /* replaced= */ true,
+                  FeedBatch.Prior.NONE)));
+
+  static final FeedBatch ATTRIBUTED_FEED =
+      new FeedBatch(
+          3,
+          70_002,
+          1_700_000_000_000_000_002L,
+          FEED.directories(),
+          List.of(
+              new FeedBatch.Event(
+                  FeedBatch.Kind.REMOVED,
+                  new FeedBatch.Location(0, "gone"),
+                  FeedBatch.Location.NONE,
+                  new FeedBatch.Subject(new InodeId(18), FileType.REGULAR, 0, 0, false),
+                  new FeedBatch.Cause(
+                      "user/host",
+                      new Author(
+                          "bob",
+                          Optional.of(new Author.Device(CredentialKind.DEVICE, "0123", "laptop"))),
+                      69_000),
+                  /* replaced= */ false,
+                  new FeedBatch.Prior(4, true, 12, true))));
 
   static final TrashedInode TRASHED =
       new TrashedInode(
@@ -352,6 +377,7 @@ public final class SampleRows {
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),
           INODE.withExtras(INODE.extras().withMovedByOther(true)),
+          ATTRIBUTED_FEED,
           INODE.withVersion(INODE.version() - 1).withAppended(0, INODE.size() + 1, 7),
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
@@ -551,7 +577,9 @@ public final class SampleRows {
           new OutcomeRecord(77, 14, 2, "File exists", List.of(), List.of()),
           new DetachedInode(6, 3, new InodeId(99)),
           new DirectoryQuota(
-              3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17, 17),
+              3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17, 17, 0),
+          DirectoryQuota.of(3, new InodeId(45), 44, new Namespace.Quota(1 << 20, 0))
+              .withVersionBytes(500),
           new Counter(Counter.Kind.INODE, 3, Long.MAX_VALUE),
           new ClusterIdentity("skerry-test", 0xabcdef012345L, 1, 2),
           new Namespace(
@@ -788,7 +816,18 @@ public final class SampleRows {
               7,
               List.of(),
               1001,
-              Optional.of(new ObjectVersion(2, false))),
+              Optional.of(new ObjectVersion(2, false)),
+              FileVersion.Charge.NONE),
+          new FileVersion(
+              3,
+              new InodeId(17),
+              7,
+              List.of(new VersionName(new InodeId(44), new Name("a"))),
+              8,
+              List.of(),
+              1001,
+              Optional.empty(),
+              new FileVersion.Charge(500, List.of(45L, 0L))),
           new DeletedDirectory(INODE, true),
           new DeletedDentry(3, 44, new Name("d"), new InodeId(17)),
           new RestorePointIndex(RestorePointIndex.snapshotView(3, 2), Snapshot.key(3, 5)),

@@ -47,7 +47,11 @@ public interface FileVersions {
   /// The current content, snapshots, the trash and the history of other existing files remain.
   ///
   /// @return the number of versions and deleted directories removed
-  /// @throws SkerryException PERMISSION_DENIED unless the caller could delete the file, or owned
-  ///   the directory; NOT_FOUND; IS_A_DIRECTORY if the directory still exists
+  /// @throws SkerryException PERMISSION_DENIED unless the caller owns the files or the namespace;
+  ///   NOT_FOUND; IS_A_DIRECTORY if the directory still exists
   long purge(String path) throws SkerryException;
+
+  /// Like [#purge], for every existing or deleted file at or below a path. Skips what the caller
+  /// may not list or purge. Not atomic.
+  long purgeTree(String path) throws SkerryException;
 }

@@ -10,6 +10,7 @@ import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.metadata.rules.object.BucketNames;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.quota.VersionCharges;
 import io.skerry.metadata.rules.version.VersionedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -30,6 +31,7 @@ final class CommandCompletion {
     VersionedDirectories.assignVersions(overlay);
     SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
+    VersionCharges.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
     ReencryptionQueue.track(overlay);
     Mentions.track(overlay);

@@ -12,6 +12,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.chunk.StoragePressure;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.extent.Fragmentation;
 import io.skerry.metadata.rules.extent.Holes;
@@ -163,6 +164,9 @@ final class NamespaceUsage {
   /// @return the final outcome; with RETRY, the evictions in `overlay` must still be committed
   static Outcome reclaimAndRetry(
       Command command, Outcome rejection, Overlay rejected, Overlay overlay, Caller caller) {
+    if (rejection instanceof Outcome.Rejected it && it.code() == ErrorCode.RECLAIMING_SPACE) {
+      StoragePressure.requestSpace(overlay, caller);
+    }
     if (latestInode(rejected)
         .filter(it -> MirrorGuard.isMerging(overlay, it.namespace(), caller))
         .isPresent()) {
@@ -176,7 +180,7 @@ final class NamespaceUsage {
       if (eviction.isEmpty()
           || evicted == MAX_EVICTIONS
           || overlay.size() >= StagedFiles.MAX_CHANGED_ROWS) {
-        outcome = TrashReclamation.retry(command, outcome, overlay);
+        outcome = TrashReclamation.retry(command, outcome, overlay, caller);
         if (!exceedsQuota(outcome) || !changesReplica(attempt, overlay)) {
           return outcome;
         }

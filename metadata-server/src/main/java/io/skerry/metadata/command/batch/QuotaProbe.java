@@ -19,10 +19,11 @@ public final class QuotaProbe {
   /// Changes nothing. Also returns true if the trash is too large to examine in one command.
   ///
   /// @param totals the growth to add to the usage of the namespace or of quota directories
-  public static boolean fits(Overlay state, Caller caller, List<ReservedBytes> totals) {
+  public static boolean fits(
+      Overlay state, Caller caller, List<ReservedBytes> totals, long nowNanos) {
     Command commit =
         overlay -> {
-          totals.forEach(it -> grow(overlay, it));
+          totals.forEach(it -> grow(overlay, it, nowNanos));
           return Outcome.done();
         };
     Overlay rejected = new Overlay(state);
@@ -34,10 +35,12 @@ public final class QuotaProbe {
     return !(outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.QUOTA_EXCEEDED);
   }
 
-  private static void grow(Overlay state, ReservedBytes total) {
+  private static void grow(Overlay state, ReservedBytes total, long nowNanos) {
     int namespace = total.namespace();
-    // Evictions take their namespace from a changed inode.
-    state.get(Inode.key(namespace, InodeId.ROOT)).ifPresent(state::put);
+    // Evictions take their namespace and time from a changed inode.
+    state
+        .get(Inode.key(namespace, InodeId.ROOT))
+        .ifPresent(it -> state.put(it.withCtime(nowNanos)));
     if (total.scope() == ReservedBytes.NAMESPACE) {
       state.add(Counter.Kind.BYTES_LIVE, namespace, total.growth());
     } else if (total.scope() > 0) {

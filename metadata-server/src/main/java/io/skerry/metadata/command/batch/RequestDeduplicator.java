@@ -108,6 +108,15 @@ record RequestDeduplicator(
       return Optional.of(outcome);
     }
     DentryChanges entries = CommandCompletion.apply(overlay, batch, caller, command);
+    refusal =
+        outcome instanceof Outcome.Done
+            ? VersionQuotas.enforce(overlay, caller, command)
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      overlay = new Overlay(batch);
+      entries = DentryChanges.NONE;
+      outcome = refusal.get();
+    }
     WithdrawalCompletion.apply(overlay, command, nowMillis);
     if (!retry) { // not stored, so the retry executes the command again
       overlay.put(toRecord(outcome, command));
@@ -118,7 +127,7 @@ record RequestDeduplicator(
     if (!admission.admits(overlay)) {
       return Optional.empty();
     }
-    feed.add(overlay, batch, entries, caller.principal());
+    feed.add(overlay, batch, entries, caller.cause(0));
     batch.merge(overlay);
     return Optional.of(outcome);
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
+import io.skerry.metadata.command.fs.UndoChange;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Inode;
@@ -34,7 +35,7 @@ final class SequenceExecution {
   private final List<Step> steps = new ArrayList<>();
   private long work;
 
-  private record Step(Overlay changes, DentryChanges entries) {}
+  private record Step(Overlay changes, DentryChanges entries, long undoes) {}
 
   SequenceExecution(Overlay batch, Caller caller) {
     this.caller = caller;
@@ -85,6 +86,13 @@ final class SequenceExecution {
       outcome = refusal.get();
     }
     DentryChanges entries = CommandCompletion.apply(overlay, changes, caller, command);
+    refusal =
+        outcome instanceof Outcome.Done
+            ? VersionQuotas.enforce(overlay, caller, command)
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     work += 2 * WORK_PER_WRITE * overlay.changed(Table.HISTORY).size();
     if (entries.added().isEmpty()) {
       for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
@@ -93,7 +101,7 @@ final class SequenceExecution {
         }
       }
     }
-    steps.add(new Step(overlay, entries));
+    steps.add(new Step(overlay, entries, command instanceof UndoChange it ? it.sequence() : 0));
     changes.merge(overlay);
     return outcome;
   }
@@ -107,7 +115,7 @@ final class SequenceExecution {
   void merge(FeedRecorder feed) {
     for (Step step : steps) {
       Overlay overlay = step.changes().rebase(batch).orElseThrow();
-      feed.add(overlay, batch, step.entries(), caller.principal());
+      feed.add(overlay, batch, step.entries(), caller.cause(step.undoes()));
       batch.merge(overlay);
     }
   }

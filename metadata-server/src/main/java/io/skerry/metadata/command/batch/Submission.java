@@ -30,7 +30,7 @@ public record Submission(
     }
     CommandProperties properties = client.properties();
     return switch (properties.space()) {
-      case FREES -> true;
+      case FREES, SIGNS_IN -> true;
       case USES ->
           request.isEmpty()
               || (properties.effect() == Effect.ADMINISTRATION && caller.isAdministrator());

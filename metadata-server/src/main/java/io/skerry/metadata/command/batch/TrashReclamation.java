@@ -7,10 +7,13 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.history.ProtectedHistory;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
@@ -18,16 +21,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/// Evicts the oldest trash entries that count toward the quota that rejected a command (ADR 0024).
-/// The evictions are tentative, so a command that does not fit even then erases nothing. Only if
-/// they exceed the size of one command are they committed alone, and the client retries.
+/// Evicts the oldest trash entries that count toward the quota that rejected a command (ADR 0024),
+/// except those that are protected from its caller. The evictions are tentative, so a command that
+/// does not fit even then erases nothing. Only if they exceed the size of one command are they
+/// committed alone, and the client retries.
 final class TrashReclamation {
   private static final int MAX_CHANGED_ROWS = 4_000;
   private static final int MAX_SCANNED = 2_048;
 
   private final Overlay before;
   private final Overlay attempt;
+  private final Caller caller;
   private final int namespace;
+  private boolean surveying;
+  private boolean spared;
   private final long nowNanos;
   private final int maxRows;
   private final List<EvictTrash> evictions = new ArrayList<>();
@@ -38,7 +45,8 @@ final class TrashReclamation {
   /// @param directory the quota directory; 0 for the namespace
   private record Limit(long directory, long max, ToLongFunction<Overlay> usage) {}
 
-  private TrashReclamation(Overlay before, Overlay attempt, Inode latest) {
+  private TrashReclamation(Overlay before, Overlay attempt, Caller caller, Inode latest) {
+    this.caller = caller;
     this.before = before;
     this.attempt = attempt;
     this.namespace = latest.namespace();
@@ -68,7 +76,7 @@ final class TrashReclamation {
   /// Executes a rejected command again, with as many evictions as it needs.
   ///
   /// @param overlay receives the changes to commit, whatever the outcome
-  static Outcome retry(Command command, Outcome rejection, Overlay overlay) {
+  static Outcome retry(Command command, Outcome rejection, Overlay overlay, Caller caller) {
     Overlay attempt = new Overlay(overlay);
     Outcome outcome =
         NamespaceUsage.apply(command, attempt, overlay, NamespaceUsage.Limits.HISTORY);
@@ -76,7 +84,7 @@ final class TrashReclamation {
     if (!(outcome instanceof Outcome.Done) || latest.isEmpty()) {
       return rejection;
     }
-    TrashReclamation reclamation = new TrashReclamation(overlay, attempt, latest.get());
+    TrashReclamation reclamation = new TrashReclamation(overlay, attempt, caller, latest.get());
     return reclamation.isOversized() ? rejection : reclamation.run(outcome, rejection);
   }
 
@@ -99,13 +107,16 @@ final class TrashReclamation {
       if (fits() || isExhausted()) {
         break;
       }
-      if (isCharged(entry) && !attempt.leases().isLeased(namespace, entry.inode())) {
+      if (isCharged(entry)
+          && !attempt.leases().isLeased(namespace, entry.inode())
+          && givesWay(entry)) {
         evict(entry.number());
       }
     }
     boolean fits = fits();
     boolean progress = !evictions.isEmpty() || !unrelated.isEmpty();
-    boolean unfinished = !fits && progress && (isExhausted() || oldest.size() == MAX_SCANNED);
+    boolean unfinished =
+        !fits && (surveying || (progress && (isExhausted() || oldest.size() == MAX_SCANNED)));
     if (fits) {
       before.merge(attempt);
     } else if (unfinished) {
@@ -115,7 +126,24 @@ final class TrashReclamation {
     return unfinished
         ? Outcome.rejected(
             ErrorCode.RETRY, "the oldest trash entries are being purged to free quota")
-        : fits ? success : rejection;
+        : fits ? success : explained(rejection);
+  }
+
+  private boolean givesWay(TrashedInode entry) {
+    try {
+      boolean expendable = ProtectedHistory.givesWay(attempt, entry, caller, nowNanos);
+      spared |= !expendable;
+      return expendable;
+    } catch (RejectedException e) {
+      surveying = true;
+      return false;
+    }
+  }
+
+  private Outcome explained(Outcome rejection) {
+    return spared && rejection instanceof Outcome.Rejected(ErrorCode code, String message)
+        ? Outcome.rejected(code, message + "; " + ProtectedHistory.ADVICE)
+        : rejection;
   }
 
   /// Lets later commands start after entries that do not count toward these quotas.

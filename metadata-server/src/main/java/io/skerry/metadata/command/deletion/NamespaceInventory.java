@@ -20,7 +20,8 @@ import java.util.List;
 /// What deleting a namespace would destroy, and what prevents it.
 ///
 /// @param inodes all but the root directory, including those in the trash
-/// @param snapshots excludes those that the leader keeps for asynchronous sites
+/// @param snapshots excludes those that the leader keeps for asynchronous sites, and scheduled ones
+///   from before the first file
 /// @param isEmpty whether it has no entries, trash, staged files, snapshots or file versions
 /// @param obstacles reasons to refuse even a recursive deletion, each with advice
 public record NamespaceInventory(
@@ -37,7 +38,10 @@ public record NamespaceInventory(
     Namespaces.requireNotDeleted(state, id);
     List<Snapshot> all = RestorePointLookup.snapshots(state, id);
     long snapshots =
-        all.stream().filter(it -> !it.schedule().equals(SiteSnapshot.SCHEDULE)).count();
+        all.stream()
+            .filter(it -> !it.schedule().equals(SiteSnapshot.SCHEDULE))
+            .filter(it -> it.schedule().isEmpty() || it.lastInode() > InodeId.ROOT.value())
+            .count();
     long versions = state.counter(Counter.Kind.FILE_VERSIONS, id);
     boolean hasTrash = ExpireTrash.oldest(state, id).isPresent();
     boolean hasFiles =

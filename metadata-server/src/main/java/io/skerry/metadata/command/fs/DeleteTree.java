@@ -14,7 +14,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.permission.PurgeRights;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -59,8 +59,8 @@ public record DeleteTree(
   public Outcome execute(Overlay state) throws RejectedException {
     TreeRoot root = resolveRoot(state);
     if (skipTrash) {
-      Permissions.requireMayPurge(caller);
-      TreeOwnership.requireMayPurge(state, caller, target.namespace(), root.entry().parent());
+      new PurgeRights(state, caller, target.namespace())
+          .require(root.entry().parent(), root.inode());
     }
     if (needsCheck(root.inode())) {
       TreeDeleteCheck check = TreeDeleteCheck.of(state, root.inode(), priorCheck);

@@ -12,12 +12,13 @@ import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.permission.PurgeRights;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Purges trash entries before they expire. Skips entries that no longer exist or that the caller
@@ -44,28 +45,30 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
       throw invalid(
           numbers.size() + " trash entries exceed the per-request limit of " + MAX_ENTRIES);
     }
-    Permissions.requireMayPurge(caller);
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
     Map<Long, TrashedInode> toPurge = new TreeMap<>();
     for (long number : numbers) {
-      state
-          .get(TrashedInode.key(namespace, number))
-          .filter(row -> mayPurge(state, permissions, row))
-          .ifPresent(row -> toPurge.put(number, row));
+      Optional<TrashedInode> row = state.get(TrashedInode.key(namespace, number));
+      if (row.isPresent() && mayPurge(state, permissions, row.get())) {
+        toPurge.put(number, row.get());
+      }
     }
     // Purge after all checks, because checking an entry needs its parent, which may also be purged.
     toPurge.values().forEach(new Trash(state, nowNanos)::discard);
     return Outcome.done((long) toPurge.size());
   }
 
-  private boolean mayPurge(Overlay state, TrashPermissions permissions, TrashedInode row) {
+  private boolean mayPurge(Overlay state, TrashPermissions permissions, TrashedInode row)
+      throws RejectedException {
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     int required = Permissions.WRITE | Permissions.EXECUTE;
     // Only the user that deleted a tree is known to have permission on all of it (ADR 0007).
     boolean remover = caller.superuser() || caller.uid() == row.uid();
     return permissions.canManage(row, inode)
-        && !TreeOwnership.isGuest(state, caller, namespace, row.parent())
         && (inode.children() == 0
-            || (remover && Permissions.isAllowed(state, caller, inode, required)));
+            || (remover && Permissions.isAllowed(state, caller, inode, required)))
+        // Without an empty directory, the trash entries that were in it could not return.
+        && new PurgeRights(state, caller, namespace)
+            .covers(row.parent(), inode, /* history= */ inode.children() == 0);
   }
 }

@@ -5,11 +5,9 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
-import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.permission.PurgeRights;
 import io.skerry.metadata.rules.version.PathHistory;
 import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.Outcome;
@@ -27,20 +25,14 @@ public record PurgeVersions(Caller caller, FileTarget target) implements ClientC
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    Permissions.requireMayPurge(caller);
     PathHistory path = PathHistory.resolve(state, caller, target).withPrimaryLink();
     if (path.current().filter(it -> !it.id().isLive()).isPresent()) {
       throw new RejectedException(ErrorCode.READ_ONLY);
     }
-    for (VersionName name : path.names()) {
-      TreeOwnership.requireMayPurge(state, caller, target.namespace(), name.directory());
-    }
     VersionRetention.Purged purged =
         new VersionRetention(state, target.namespace()).purge(caller, path);
     if (purged.removed() == 0 && purged.denied() > 0) {
-      throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED,
-          "purging versions requires permission to delete the file from its directory");
+      throw PurgeRights.denial();
     }
     return Outcome.done(purged.removed());
   }

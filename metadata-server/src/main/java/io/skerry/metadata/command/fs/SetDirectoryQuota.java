@@ -61,7 +61,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       state.put(existing.get().withLimits(limits));
     } else if (!limits.equals(Namespace.Quota.NONE)) {
       long outer = inode.extras().quota();
-      state.put(new DirectoryQuota(inode.namespace(), inode.id(), outer, limits, 0, 0, 0));
+      state.put(DirectoryQuota.of(inode.namespace(), inode.id(), outer, limits));
       state.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
       startScan(state, inode);
     }

@@ -67,7 +67,7 @@ public record CreateToken(
 
   @Override
   public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.SIGNS_IN, WritingSession.NONE);
   }
 
   @Override

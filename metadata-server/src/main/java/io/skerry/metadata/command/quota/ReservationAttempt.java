@@ -102,11 +102,11 @@ final class ReservationAttempt {
   }
 
   /// Returns the quotas that the reservations exceed, innermost first.
-  List<Quota> exceeded(Caller caller) {
+  List<Quota> exceeded(Caller caller, long nowNanos) {
     List<Quota> full = quotas.values().stream().filter(this::lacksFreeBytes).toList();
     if (!full.isEmpty()
         && !QuotaProbe.fits(
-            state, caller, full.stream().map(it -> reserved(it.scope())).toList())) {
+            state, caller, full.stream().map(it -> reserved(it.scope())).toList(), nowNanos)) {
       return full;
     }
     return quotas.values().stream()

@@ -10,8 +10,10 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.ReservedBytes;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -19,6 +21,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /// Charges allocated chunks to the quotas, all or none, before they are uploaded. If a quota is
@@ -55,18 +58,23 @@ public record ReserveChunks(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
+    long nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
     Overlay changes = new Overlay(state);
     ReservationAttempt attempt = reserve(changes, ReservedBytes.ALL_SESSIONS);
-    List<ReservationAttempt.Quota> exceeded = attempt.exceeded(caller);
+    List<ReservationAttempt.Quota> exceeded = attempt.exceeded(caller, nowNanos);
     if (!exceeded.isEmpty()) {
       changes = new Overlay(state);
       if (!releaseAbandoned(changes, exceeded)
-          || !reserve(changes, ReservedBytes.ALL_SESSIONS).exceeded(caller).isEmpty()) {
+          || !reserve(changes, ReservedBytes.ALL_SESSIONS).exceeded(caller, nowNanos).isEmpty()) {
         // Other clients may yet commit an overwrite, give up or turn out to be unreachable.
-        boolean fitsAlone = reserve(new Overlay(state), session).exceeded(caller).isEmpty();
+        boolean fitsAlone =
+            reserve(new Overlay(state), session).exceeded(caller, nowNanos).isEmpty();
         throw new RejectedException(
             fitsAlone ? ErrorCode.QUOTA_RESERVED : ErrorCode.QUOTA_EXCEEDED,
-            attempt.describe(exceeded.getFirst()));
+            attempt.describe(exceeded.getFirst())
+                + (fitsAlone || TrashEviction.isTrashEmpty(state, namespace)
+                    ? ""
+                    : "; " + ProtectedHistory.ADVICE));
       }
     }
     state.merge(changes);

@@ -22,8 +22,7 @@ public record DeleteSnapshot(Caller caller, int namespace, Name name) implements
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    SnapshotRules.requireMayChange(state, caller, namespace);
-    Snapshot snapshot = SnapshotRules.requireUnlocked(state, namespace, name);
+    Snapshot snapshot = SnapshotRules.requireMayChange(state, caller, namespace, name);
     RestorePoints.delete(state, snapshot);
     return Outcome.done(snapshot.generation());
   }

@@ -24,8 +24,7 @@ public record RenameSnapshot(Caller caller, int namespace, Name name, Name targe
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    SnapshotRules.requireMayChange(state, caller, namespace);
-    Snapshot snapshot = SnapshotRules.requireUnlocked(state, namespace, name);
+    Snapshot snapshot = SnapshotRules.requireMayChange(state, caller, namespace, name);
     if (!target.equals(name)) {
       SnapshotRules.requireUnreserved(caller, target);
       SnapshotRules.requireAvailable(state, namespace, target);

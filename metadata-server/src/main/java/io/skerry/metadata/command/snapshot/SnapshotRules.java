@@ -36,9 +36,10 @@ final class SnapshotRules {
 
   private SnapshotRules() {}
 
-  /// Checks that the caller may delete or rename snapshots. A link can make anybody an owner of its
-  /// replica, so that role must not suffice there.
-  static void requireMayChange(StateReader state, Caller caller, int namespace)
+  /// Returns a snapshot that the caller may delete or rename. A link can make anybody an owner of
+  /// its replica, so that role must not suffice there. Scheduled snapshots must outlast the theft
+  /// of an owner's device.
+  static Snapshot requireMayChange(StateReader state, Caller caller, int namespace, Name name)
       throws RejectedException {
     requireOwner(state, caller, namespace);
     if (!caller.isAdministrator() && Namespaces.isReplica(state, namespace)) {
@@ -46,6 +47,11 @@ final class SnapshotRules {
           "Only an administrator can delete or rename the snapshots of a mirror replica; copied"
               + " snapshots follow those of the primary");
     }
+    Snapshot snapshot = requireUnlocked(state, namespace, name);
+    if (!caller.isAdministrator() && SnapshotSchedule.isScheduled(snapshot)) {
+      throw notPermitted("Only an administrator can delete or rename a scheduled snapshot");
+    }
+    return snapshot;
   }
 
   /// Keeps a user from taking a name that a mirror will need.

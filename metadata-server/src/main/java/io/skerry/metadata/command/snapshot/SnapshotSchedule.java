@@ -1,5 +1,6 @@
 package io.skerry.metadata.command.snapshot;
 
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.Name;
 import java.time.DayOfWeek;
@@ -8,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// The intervals of scheduled snapshots. Each period, in UTC, has one snapshot name, so a new
 /// leader or a clock that was set back cannot take a second snapshot for it.
@@ -21,6 +23,10 @@ enum SnapshotSchedule {
   /// Returns the value of `Snapshot.schedule`.
   String tag() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  static boolean isScheduled(Snapshot snapshot) {
+    return Stream.of(values()).anyMatch(it -> it.tag().equals(snapshot.schedule()));
   }
 
   String namePrefix() {

@@ -1,15 +1,18 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.gc.AnswerSpaceRequest;
 import io.skerry.metadata.command.gc.ExpireVersions;
 import io.skerry.metadata.command.gc.MarkReclaimingSpace;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.group.TrustedClock;
 import io.skerry.metadata.maintenance.gc.HistoryEvictionPlanner.Plan;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.chunk.StoragePressure;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
@@ -18,14 +21,17 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes the oldest file versions and trash entries while the storage nodes are short of space,
-/// and bounds the number of trash entries per user. Runs on the leader. Not thread-safe.
+/// and bounds the number of trash entries per user. Protected history gives way only when its owner
+/// waits for space. Runs on the leader. Not thread-safe.
 public final class HistoryEviction {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryEviction.class);
 
@@ -40,8 +46,12 @@ public final class HistoryEviction {
   /// Time from the end of the garbage grace period until the nodes report the freed space.
   private static final Duration REPORT_DELAY = Duration.ofSeconds(20);
 
+  /// Longer than a waiting client's pause between attempts.
+  private static final Duration REFUSAL_PERIOD = Duration.ofSeconds(15);
+
   private final GroupReplica replica;
   private final InstantSource clock;
+  private final TrustedClock trustedClock;
 
   /// When each namespace's history was last measured, while it is too early to do so again.
   private final Map<Integer, Round> rounds = new HashMap<>();
@@ -49,11 +59,15 @@ public final class HistoryEviction {
   /// Each namespace's last trash sequence number when its entries were counted.
   private final Map<Integer, Long> counted = new HashMap<>();
 
+  /// Since when each user's request for space has been refused.
+  private final Map<Integer, Long> exhausted = new HashMap<>();
+
   private record Round(long nanos, boolean evicted) {}
 
   public HistoryEviction(GroupReplica replica, InstantSource clock) {
     this.replica = replica;
     this.clock = clock;
+    this.trustedClock = new TrustedClock(clock, System::nanoTime);
   }
 
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
@@ -62,10 +76,26 @@ public final class HistoryEviction {
     }
     long delay = REPORT_DELAY.plusMillis(replica.openFiles().ttlMillis()).toNanos();
     rounds.values().removeIf(it -> System.nanoTime() - it.nanos() > delay);
+    List<Counter> requests =
+        replica.readApplied(view -> view.scanAll(Counter.of(Counter.Kind.SPACE_REQUEST)));
+    boolean reclaiming = rounds.values().stream().anyMatch(Round::evicted);
+    Set<Integer> writers =
+        requests.stream()
+            .filter(it -> it.value() == StoragePressure.REQUESTED && !reclaiming)
+            .map(Counter::scope)
+            .collect(Collectors.toSet());
+    long beforeNanos =
+        trustedClock
+            .now(replica.term())
+            .map(it -> ProtectedHistory.limit(EpochNanos.now(InstantSource.fixed(it))))
+            .orElse(Long.MIN_VALUE);
     boolean anyShort = replica.readApplied(StoragePressure::isAnyNodeShort);
     for (Namespace namespace : replica.readApplied(view -> view.scanAll(Namespace.all()))) {
       evict(namespace, replica.readApplied(view -> planForCount(view, namespace)));
-      Plan plan = anyShort ? replica.readApplied(view -> planForSpace(view, namespace)) : Plan.NONE;
+      Plan plan =
+          anyShort
+              ? replica.readApplied(view -> planForSpace(view, namespace, beforeNanos, writers))
+              : Plan.NONE;
       if (!plan.equals(Plan.NONE)) {
         LOG.atWarn()
             .addKeyValue("namespace", namespace.name())
@@ -77,21 +107,40 @@ public final class HistoryEviction {
         rounds.put(namespace.id(), new Round(System.nanoTime(), true));
       }
     }
-    mark(rounds.values().stream().anyMatch(Round::evicted));
+    boolean evicted = rounds.values().stream().anyMatch(Round::evicted);
+    mark(evicted);
+    for (int uid : writers) {
+      ServiceCommands.submit(replica, new AnswerSpaceRequest(uid, /* exhausted= */ !evicted));
+    }
+    forgetRefusals(requests);
   }
 
-  private Plan planForSpace(StateReader view, Namespace namespace) {
+  /// Lets users request space again, because they may have deleted files since.
+  private void forgetRefusals(List<Counter> requests)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (Counter request : requests) {
+      int uid = request.scope();
+      if (request.value() == StoragePressure.EXHAUSTED
+          && System.nanoTime() - exhausted.computeIfAbsent(uid, _ -> System.nanoTime())
+              > REFUSAL_PERIOD.toNanos()) {
+        ServiceCommands.submit(replica, new AnswerSpaceRequest(uid, /* exhausted= */ false));
+        exhausted.remove(uid);
+      }
+    }
+  }
+
+  private Plan planForSpace(
+      StateReader view, Namespace namespace, long beforeNanos, Set<Integer> writers) {
     HistoryEvictionPlanner planner = new HistoryEvictionPlanner(view, namespace);
     Round last = rounds.get(namespace.id());
-    boolean due =
-        last == null
-            || (!last.evicted()
-                && StoragePressure.isShort(ClusterMap.of(view), namespace.policy(), 0));
+    boolean due = last == null || (!last.evicted() && !writers.isEmpty());
     if (!due || !planner.mayBeShort()) {
       return Plan.NONE;
     }
     rounds.put(namespace.id(), new Round(System.nanoTime(), false));
-    return planner.forSpace();
+    return planner.forSpace(
+        beforeNanos,
+        StoragePressure.isShort(ClusterMap.of(view), namespace.policy(), 0) ? writers : Set.of());
   }
 
   private Plan planForCount(StateReader view, Namespace namespace) {

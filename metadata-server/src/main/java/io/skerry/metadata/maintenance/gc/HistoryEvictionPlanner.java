@@ -19,6 +19,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /// Selects the file versions and trash entries of a namespace that must go before they expire.
 /// Sizes are estimates, because files can be sparse, compressed or share their data.
@@ -41,7 +44,8 @@ final class HistoryEvictionPlanner {
     static final Plan NONE = new Plan(List.of(), List.of());
   }
 
-  private record Item(long id, long nanos, long bytes) {}
+  /// @param owner the only user to whose writes it may give way while it is protected
+  private record Item(long id, long nanos, long bytes, OptionalInt owner) {}
 
   HistoryEvictionPlanner(StateReader state, Namespace namespace) {
     this.state = state;
@@ -56,7 +60,10 @@ final class HistoryEvictionPlanner {
 
   /// Selects the oldest history if the storage nodes are short of space: half of it, but at most a
   /// tenth of their capacity. If they are full, it selects the larger of the two amounts.
-  Plan forSpace() {
+  ///
+  /// @param beforeNanos later history is protected
+  /// @param writers the users whose protected history may be selected, if no other is left
+  Plan forSpace(long beforeNanos, Set<Integer> writers) {
     List<Item> trash = trash();
     long bytes = counter(Counter.Kind.HISTORY_BYTES) + trash.stream().mapToLong(Item::bytes).sum();
     if (!isShort(bytes)) {
@@ -70,6 +77,17 @@ final class HistoryEvictionPlanner {
     long reserve = capacity / namespace.policy().replicas() / StoragePressure.RESERVE_DIVISOR;
     long wanted = isShort(0) ? Math.max(bytes / 2, reserve) : Math.min(bytes / 2, reserve);
     List<Item> versions = versions();
+    Predicate<Item> old = it -> it.nanos() < beforeNanos;
+    return trash.stream().anyMatch(old) || versions.stream().anyMatch(old)
+        ? oldest(trash, versions, old, wanted)
+        : oldest(trash, versions, it -> it.owner().stream().anyMatch(writers::contains), wanted);
+  }
+
+  private static Plan oldest(
+      List<Item> allTrash, List<Item> allVersions, Predicate<Item> expendable, long bytes) {
+    List<Item> trash = allTrash.stream().filter(expendable).toList();
+    List<Item> versions = allVersions.stream().filter(expendable).toList();
+    long wanted = bytes;
     List<Item> all = new ArrayList<>(trash);
     all.addAll(versions);
     all.sort(Comparator.comparingLong(Item::nanos));
@@ -109,16 +127,18 @@ final class HistoryEvictionPlanner {
     var range = TrashedInode.after(namespace.id(), counter(Counter.Kind.TRASH_TRIMMED));
     for (TrashedInode row : state.scan(range, MAX_ITEMS)) {
       Inode inode = state.get(Inode.key(namespace.id(), row.inode())).orElseThrow();
-      items.add(new Item(row.number(), row.removedNanos(), treeBytes(inode)));
+      items.add(measure(row, inode));
     }
     return items;
   }
 
-  private long treeBytes(Inode root) {
+  private Item measure(TrashedInode row, Inode root) {
+    boolean own = true;
     long bytes = 0;
     Deque<Inode> pending = new ArrayDeque<>(List.of(root));
     while (!pending.isEmpty()) {
       Inode inode = pending.pop();
+      own &= inode.ownership().uid() == row.uid() && measured + inode.children() <= MAX_MEASURED;
       if (!inode.isDirectory()) {
         bytes += Math.min(inode.size(), counter(Counter.Kind.BYTES_LIVE));
       } else if (measured < MAX_MEASURED) {
@@ -129,7 +149,11 @@ final class HistoryEvictionPlanner {
         }
       }
     }
-    return bytes;
+    return new Item(
+        row.number(),
+        row.removedNanos(),
+        bytes,
+        own ? OptionalInt.of(row.uid()) : OptionalInt.empty());
   }
 
   private List<Item> versions() {
@@ -142,7 +166,12 @@ final class HistoryEvictionPlanner {
               .get(Inode.key(namespace.id(), version.inode()))
               .filter(it -> it.version() == then.version())
               .isPresent();
-      items.add(new Item(version.generation(), version.createdNanos(), shared ? 0 : then.size()));
+      items.add(
+          new Item(
+              version.generation(),
+              version.createdNanos(),
+              shared ? 0 : then.size(),
+              OptionalInt.of(version.author())));
     }
     return items;
   }

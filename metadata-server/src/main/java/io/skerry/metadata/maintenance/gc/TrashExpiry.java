@@ -8,6 +8,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.DetachedInode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
@@ -19,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Expires the trash entries of a group's namespaces. Also evicts the oldest entries early when a
-/// quota is nearly exhausted, so that few writes have to wait for an eviction. Runs on the leader.
-/// Not thread-safe.
+/// Expires the trash entries of a group's namespaces. Also evicts the oldest unprotected entries
+/// early when a quota is nearly exhausted, so that few writes have to wait for an eviction. Runs on
+/// the leader. Not thread-safe.
 public final class TrashExpiry {
   /// Maximum number of steps per run and namespace, so that other work is not starved.
   private static final int MAX_STEPS = 64;
@@ -67,7 +68,9 @@ public final class TrashExpiry {
           break;
         }
       }
-      evictIfNeeded(namespace);
+      if (clockTrusted) {
+        evictIfNeeded(namespace);
+      }
     }
   }
 
@@ -91,7 +94,7 @@ public final class TrashExpiry {
     long detached;
     try (View view = replica.appliedView()) {
       detached = view.counter(Counter.Kind.DETACHED, 0);
-      if (TrashEviction.needsEviction(view, namespace)) {
+      if (TrashEviction.needsEviction(view, namespace, EpochNanos.now(clock))) {
         remaining =
             isPurgePending(view, namespace.id()) ? 0 : nextEvictionCount(view, namespace.id());
       } else {
@@ -111,8 +114,8 @@ public final class TrashExpiry {
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int remaining = total; remaining > 0; remaining -= EVICTIONS_PER_STEP) {
       int entries = Math.min(remaining, EVICTIONS_PER_STEP);
-      ExpireTrash step =
-          new ExpireTrash(EpochNanos.now(clock), namespace.id(), Long.MAX_VALUE, entries);
+      long now = EpochNanos.now(clock);
+      ExpireTrash step = new ExpireTrash(now, namespace.id(), ProtectedHistory.limit(now), entries);
       if (ServiceCommands.submit(replica, step).ids().get(0) == 0) {
         return;
       }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.gc.ExpireVersions;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.history.DeletedDentry;
@@ -12,10 +13,12 @@ import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.generation.RestorePointLookup;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.VersionPolicy;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +92,7 @@ final class VersionExpiryPlanner {
     }
     List<FileVersion> due =
         page.stream().filter(it -> isExpired(it, settings.versions(), now)).toList();
-    return (due.isEmpty() ? evicted(state, settings, page) : due)
+    return (due.isEmpty() ? evicted(state, settings, unprotected(page, now)) : due)
         .stream().map(FileVersion::generation).toList();
   }
 
@@ -98,6 +101,13 @@ final class VersionExpiryPlanner {
     Instant expiry = Instant.ofEpochSecond(policy.maxAgeSeconds(), version.createdNanos());
     return !policy.isEnabled()
         || (policy.maxAgeSeconds() > 0 && now.filter(expiry::isBefore).isPresent());
+  }
+
+  private static List<FileVersion> unprotected(List<FileVersion> page, Optional<Instant> now) {
+    long limit =
+        now.map(it -> ProtectedHistory.limit(EpochNanos.now(InstantSource.fixed(it))))
+            .orElse(Long.MIN_VALUE);
+    return page.stream().filter(it -> it.createdNanos() < limit).toList();
   }
 
   /// Selects as few of the oldest versions as could bring history below its limit.

@@ -26,11 +26,29 @@ public record FileVersion(
     long createdNanos,
     List<AccessControl> ancestors,
     int author,
-    Optional<ObjectVersion> object)
+    Optional<ObjectVersion> object,
+    Charge charge)
     implements RestorePoint {
   public FileVersion {
     ancestors = List.copyOf(ancestors);
     names = List.copyOf(names);
+  }
+
+  /// The data that only this version keeps, as far as quotas count it.
+  ///
+  /// @param quotas the inode numbers of the quota directories; [#NAMESPACE] for the namespace
+  public record Charge(long bytes, List<Long> quotas) {
+    public static final Charge NONE = new Charge(0, List.of());
+    public static final long NAMESPACE = 0;
+
+    public Charge {
+      quotas = List.copyOf(quotas);
+    }
+  }
+
+  public FileVersion withCharge(Charge changed) {
+    return new FileVersion(
+        namespace, inode, generation, names, createdNanos, ancestors, author, object, changed);
   }
 
   /// Returns whether the namespace's retention policy does not apply.
@@ -40,7 +58,7 @@ public record FileVersion(
 
   public FileVersion withNames(List<VersionName> changed) {
     return new FileVersion(
-        namespace, inode, generation, changed, createdNanos, ancestors, author, object);
+        namespace, inode, generation, changed, createdNanos, ancestors, author, object, charge);
   }
 
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {
@@ -65,7 +83,7 @@ public record FileVersion(
   @Override
   public List<RestorePointIndex> indexRows() {
     // Retention finds versions by age and by author, so permanent ones are indexed elsewhere.
-    return Stream.concat(
+    return Stream.of(
             Stream.of(
                 isPermanent()
                     ? RestorePointIndex.permanentVersion(namespace, generation)
@@ -76,7 +94,11 @@ public record FileVersion(
                         RestorePointIndex.versionName(this, name),
                         isPermanent()
                             ? RestorePointIndex.objectVersion(this, name)
-                            : RestorePointIndex.versionAuthor(this, name))))
+                            : RestorePointIndex.versionAuthor(this, name))),
+            charge.quotas().stream()
+                .filter(_ -> !isPermanent())
+                .map(quota -> RestorePointIndex.chargedVersion(this, quota)))
+        .flatMap(keys -> keys)
         .map(index -> new RestorePointIndex(index, key()))
         .toList();
   }

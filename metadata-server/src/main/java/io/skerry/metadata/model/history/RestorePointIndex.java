@@ -21,6 +21,7 @@ public record RestorePointIndex(
   private static final int VERSION_AUTHOR = 5;
   private static final int PERMANENT_GENERATION = 6;
   private static final int OBJECT_VERSION = 7;
+  private static final int VERSION_QUOTA = 8;
 
   public static RowKey<RestorePointIndex> snapshotName(int namespace, Name name) {
     return prefix(namespace, SNAPSHOT_NAME).raw(name.utf8()).key(Table.RESTORE_POINT_INDEX);
@@ -111,6 +112,19 @@ public record RestorePointIndex(
         .raw(byAuthor(namespace, name).prefix())
         .int32(author)
         .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  static RowKey<RestorePointIndex> chargedVersion(FileVersion version, long quota) {
+    return prefix(version.namespace(), VERSION_QUOTA)
+        .int64(quota)
+        .int64(version.generation())
+        .key(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of the versions that count toward a quota and are not permanent, oldest
+  /// first.
+  public static RowRange<RestorePointIndex> byQuota(int namespace, long quota) {
+    return prefix(namespace, VERSION_QUOTA).int64(quota).range(Table.RESTORE_POINT_INDEX);
   }
 
   /// Returns the uid in an entry of [#byAuthor].

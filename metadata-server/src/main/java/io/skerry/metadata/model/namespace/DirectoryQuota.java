@@ -14,6 +14,7 @@ import io.skerry.proto.types.InodeId;
 /// @param bytes logical data size, excluding holes
 /// @param inodes inodes of all types, including the directory itself
 /// @param trashCursor no trash entry up to this sequence number is charged to the quota
+/// @param versionBytes the bytes of file versions, which count toward the limit beside `bytes`
 public record DirectoryQuota(
     int namespace,
     InodeId directory,
@@ -21,8 +22,20 @@ public record DirectoryQuota(
     Namespace.Quota limits,
     long bytes,
     long inodes,
-    long trashCursor)
+    long trashCursor,
+    long versionBytes)
     implements Row {
+
+  /// Creates a quota without usage.
+  public static DirectoryQuota of(
+      int namespace, InodeId directory, long outer, Namespace.Quota limits) {
+    return new DirectoryQuota(namespace, directory, outer, limits, 0, 0, 0, 0);
+  }
+
+  public DirectoryQuota withVersionBytes(long changed) {
+    return new DirectoryQuota(
+        namespace, directory, outer, limits, bytes, inodes, trashCursor, changed);
+  }
 
   public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
     return new KeyBytes().inode(namespace, directory).key(Table.DIRECTORY_QUOTA);
@@ -34,20 +47,30 @@ public record DirectoryQuota(
   }
 
   public DirectoryQuota withLimits(Namespace.Quota changed) {
-    return new DirectoryQuota(namespace, directory, outer, changed, bytes, inodes, trashCursor);
+    return new DirectoryQuota(
+        namespace, directory, outer, changed, bytes, inodes, trashCursor, versionBytes);
   }
 
   public DirectoryQuota withOuter(long changed) {
-    return new DirectoryQuota(namespace, directory, changed, limits, bytes, inodes, trashCursor);
+    return new DirectoryQuota(
+        namespace, directory, changed, limits, bytes, inodes, trashCursor, versionBytes);
   }
 
   public DirectoryQuota withTrashCursor(long changed) {
-    return new DirectoryQuota(namespace, directory, outer, limits, bytes, inodes, changed);
+    return new DirectoryQuota(
+        namespace, directory, outer, limits, bytes, inodes, changed, versionBytes);
   }
 
   /// Returns a copy with the usage adjusted. The deltas may be negative.
   public DirectoryQuota plus(long bytesDelta, long inodesDelta) {
     return new DirectoryQuota(
-        namespace, directory, outer, limits, bytes + bytesDelta, inodes + inodesDelta, trashCursor);
+        namespace,
+        directory,
+        outer,
+        limits,
+        bytes + bytesDelta,
+        inodes + inodesDelta,
+        trashCursor,
+        versionBytes);
   }
 }

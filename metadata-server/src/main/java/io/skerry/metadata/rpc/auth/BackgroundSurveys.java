@@ -51,6 +51,11 @@ final class BackgroundSurveys implements TreeSurvey.Source {
     }
   }
 
+  @Override
+  public void keep(TreeSurvey survey) {
+    finished.put(Inode.key(survey.namespace(), survey.tree()), survey);
+  }
+
   private void run(RowKey<Inode> key, TreeSurvey start) {
     try {
       GroupReplica replica = replicas.apply(start.namespace());

@@ -146,7 +146,8 @@ public final class Reassignment {
             old.createdNanos(),
             old.ancestors().stream().map(change::apply).distinct().toList(),
             author(old.author()),
-            old.object());
+            old.object(),
+            old.charge());
     if (changed.author() != old.author()) {
       old.indexRows().forEach(it -> state.delete(it.key()));
       changed.indexRows().forEach(state::put);

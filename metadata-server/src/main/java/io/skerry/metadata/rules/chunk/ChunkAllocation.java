@@ -14,6 +14,7 @@ import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -62,7 +63,7 @@ public final class ChunkAllocation {
               ? Optional.empty()
               : Placement.pick(candidates, request.seed() + i);
       if (group.isEmpty() && !(request.allowInline() && policy.inlineBytes() > 0)) {
-        if (StoragePressure.isReclaiming(state, policy)) {
+        if (StoragePressure.isReclaiming(state, policy, caller)) {
           if (request.allowInline()) {
             break; // opening the file succeeds, and the writer waits when it needs a chunk
           }
@@ -168,7 +169,9 @@ public final class ChunkAllocation {
             + (policy.asyncSites().isEmpty()
                 ? ""
                 : " outside the asynchronous sites (set async-sites=none to write there)")
-            + "; see skerry health");
+            + (StoragePressure.isShort(state.clusterMap(), policy, 0)
+                ? "; " + ProtectedHistory.ADVICE + ", and for snapshots skerry health"
+                : "; see skerry health"));
   }
 
   /// Whether enough nodes are up, but no group has been created or enlarged for this replica count.

@@ -5,10 +5,12 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Placement;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -17,7 +19,21 @@ public final class StoragePressure {
   /// A node is short of space with less than this fraction of its capacity free.
   public static final int RESERVE_DIVISOR = 10;
 
+  /// The values of the counter `SPACE_REQUEST`.
+  public static final long REQUESTED = 1;
+
+  public static final long EXHAUSTED = 2;
+
   private StoragePressure() {}
+
+  /// Records that a user's write found the nodes full, so that the user's own history gives way.
+  public static void requestSpace(Overlay state, Caller caller) {
+    if (caller.isLimited()
+        && state.hasFormat(FormatLevel.RELEASE_0_2)
+        && state.counter(Counter.Kind.SPACE_REQUEST, caller.uid()) == 0) {
+      state.put(new Counter(Counter.Kind.SPACE_REQUEST, caller.uid(), REQUESTED));
+    }
+  }
 
   /// A cheap necessary condition for [#isShort].
   public static boolean isAnyNodeShort(StateReader state) {
@@ -63,13 +79,19 @@ public final class StoragePressure {
                 || !state.scan(RestorePointIndex.versions(namespace), 1).isEmpty()));
   }
 
-  /// Returns whether the nodes are full, but evicting this group's history is about to free space.
-  static boolean isReclaiming(Overlay state, Namespace.Policy policy) {
+  /// Returns whether the nodes are full, but evicting this group's history may yet free space for
+  /// the caller.
+  static boolean isReclaiming(Overlay state, Namespace.Policy policy, Caller caller) {
+    boolean mayRequest =
+        caller.isLimited()
+            && state.hasFormat(FormatLevel.RELEASE_0_2)
+            && state.counter(Counter.Kind.SPACE_REQUEST, caller.uid()) != EXHAUSTED;
     return isShort(state.clusterMap(), policy, 0)
         && (state.counter(Counter.Kind.RECLAIMING_SPACE, 0) != 0
-            || state.scanAll(Namespace.all()).stream()
-                .anyMatch(it ->
-                    hasEvictableHistory(state, it.id())
-                        && isShort(state.clusterMap(), it.policy(), 0)));
+            || (mayRequest
+                && state.scanAll(Namespace.all()).stream()
+                    .anyMatch(it ->
+                        hasEvictableHistory(state, it.id())
+                            && isShort(state.clusterMap(), it.policy(), 0))));
   }
 }

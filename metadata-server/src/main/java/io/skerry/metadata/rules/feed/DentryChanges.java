@@ -16,7 +16,7 @@ import java.util.Optional;
 /// The directory entries that a command removed and added, derived from its row changes. Used to
 /// keep the back references from inodes to their links current, independently of the command.
 public record DentryChanges(List<Dentry> removed, List<Dentry> added) {
-  private static final DentryChanges NONE = new DentryChanges(List.of(), List.of());
+  public static final DentryChanges NONE = new DentryChanges(List.of(), List.of());
 
   /// Computes a command's dentry changes and updates the back references.
   ///

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.state.Overlay;
@@ -71,7 +72,8 @@ public final class RestorePoints {
             nowNanos,
             HistoryPermissions.ancestors(state.forHistory(), file, names.getLast().directory()),
             LastWrite.of(file).uid(),
-            object);
+            object,
+            FileVersion.Charge.NONE);
     insert(state, version);
     return version;
   }
@@ -102,6 +104,7 @@ public final class RestorePoints {
     state.put(point);
     point.indexRows().forEach(state::put);
     state.add(counter(point), point.namespace(), 1);
+    charge(state, point, 1);
   }
 
   private static RestorePoint remove(Overlay state, RestorePoint point) {
@@ -109,7 +112,25 @@ public final class RestorePoints {
     state.delete(stored.key());
     stored.indexRows().forEach(entry -> state.delete(entry.key()));
     state.add(counter(stored), stored.namespace(), -1);
+    charge(state, stored, -1);
     return stored;
+  }
+
+  /// A quota directory may have been deleted since its version was charged.
+  private static void charge(Overlay state, RestorePoint point, int sign) {
+    if (point instanceof FileVersion version) {
+      long bytes = sign * version.charge().bytes();
+      for (long quota : version.charge().quotas()) {
+        if (quota == FileVersion.Charge.NAMESPACE) {
+          state.add(Counter.Kind.VERSION_BYTES, version.namespace(), bytes);
+        } else {
+          state
+              .get(DirectoryQuota.key(version.namespace(), new InodeId(quota)))
+              .ifPresent(
+                  it -> state.put(it.withVersionBytes(Math.max(0, it.versionBytes() + bytes))));
+        }
+      }
+    }
   }
 
   private static void releaseSuccessors(Overlay state, RestorePoint removed) {

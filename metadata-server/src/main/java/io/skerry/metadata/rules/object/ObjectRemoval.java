@@ -23,7 +23,7 @@ import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.rules.permission.TreeOwnership;
+import io.skerry.metadata.rules.permission.PurgeRights;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.rules.version.VersionRetention;
@@ -166,12 +166,11 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
     VersionRetention retention = new VersionRetention(state, namespace);
     switch (entry) {
       case KeyHistory.Current(Inode file) -> {
-        requireMayPurge(path);
+        new PurgeRights(state, caller, namespace).require(path.parent().id(), file);
         Permissions.requireRemovable(state, caller, path.parent(), file);
         new Trash(state, nowNanos).removePermanently(path.entry().orElseThrow(), file);
       }
       case KeyHistory.Noncurrent(FileVersion row, VersionName name) -> {
-        requireMayPurge(path);
         require(retention.canRemove(caller, row, name));
         retention.delete(List.of(row.generation()));
       }
@@ -185,16 +184,9 @@ public record ObjectRemoval(Overlay state, Caller caller, long nowNanos) {
     }
   }
 
-  private void requireMayPurge(ObjectPath path) throws RejectedException {
-    Permissions.requireMayPurge(caller);
-    TreeOwnership.requireMayPurge(state, caller, path.target().namespace(), path.parent().id());
-  }
-
   private static void require(boolean removable) throws RejectedException {
     if (!removable) {
-      throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED,
-          "deleting a version requires permission to delete the file from its directory");
+      throw PurgeRights.denial();
     }
   }
 

@@ -61,7 +61,7 @@ public record CallerGrants(
       }
     }
     return shared == NamespaceRole.NONE && !caller.isConfined()
-        ? CHECKED
+        ? new CallerGrants(CHECKED.userRole, CHECKED.sharedRole, List.of(), 0, surveys)
         : new CallerGrants(
             Permissions.userRole(caller, namespace),
             shared,

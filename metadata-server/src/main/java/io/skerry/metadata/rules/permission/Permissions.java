@@ -179,16 +179,6 @@ public final class Permissions {
     }
   }
 
-  /// Refuses an irreversible deletion by a caller who writes only through shares, so that the
-  /// damage that a member does can be undone.
-  public static void requireMayPurge(Caller caller) throws RejectedException {
-    if (!caller.grants().userRole().includes(NamespaceRole.WRITER)) {
-      throw Denials.denied(
-          "a share does not allow deleting permanently; ask an owner of the namespace or an"
-              + " administrator");
-    }
-  }
-
   public static boolean isOwnerOrSuperuser(Caller caller, Inode inode) {
     return caller.isRoot() || caller.uid() == inode.ownership().uid();
   }

@@ -49,8 +49,12 @@ public final class TreeOwnership {
         && directory.id().isLive()
         && directory.ownership().uid() != caller.uid()
         && caller.link().isEmpty()
-        && namespace(state, directory.namespace()).isPresent()
-        && ownsTop(state, caller, directory.namespace(), directory.id());
+        && isHost(state, caller, directory.namespace(), directory.id());
+  }
+
+  /// Returns whether a live or deleted directory is in the caller's bucket or home directory.
+  static boolean isHost(StateReader state, Caller caller, int namespace, InodeId directory) {
+    return namespace(state, namespace).isPresent() && ownsTop(state, caller, namespace, directory);
   }
 
   private static Optional<Namespace> namespace(StateReader state, int id) {
@@ -72,16 +76,6 @@ public final class TreeOwnership {
     if (isGuest(state, caller, namespace, directory)) {
       throw RejectedException.notPermitted(
           "Only the owner of this home directory or bucket can share or publish anything in it");
-    }
-  }
-
-  /// Refuses an irreversible deletion by a guest.
-  public static void requireMayPurge(
-      StateReader state, Caller caller, int namespace, InodeId directory) throws RejectedException {
-    if (isGuest(state, caller, namespace, directory)) {
-      throw Denials.denied(
-          "only the owner of the bucket or home directory, or an administrator, may delete"
-              + " permanently");
     }
   }
 

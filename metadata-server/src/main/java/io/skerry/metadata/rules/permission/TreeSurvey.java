@@ -2,9 +2,14 @@ package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -22,21 +27,30 @@ import java.util.TreeSet;
 ///
 /// @param event sequence number of the last feed event processed
 /// @param pending the directories still to read, with the next one last
+/// @param history whether the owners include those of the file versions in the tree
 public record TreeSurvey(
     int namespace,
     InodeId tree,
     long event,
     List<Position> pending,
     Set<Integer> owners,
-    boolean hardLinks) {
+    boolean hardLinks,
+    boolean history) {
   /// Rows read per step. The final step runs inside a command and delays other commands.
   public static final int MAX_ROWS = 2_000;
 
   private static final int ENTRY_PAGE = 250;
   private static final int FEED_PAGE = 16;
 
-  /// A directory, and its last entry that was read.
-  public record Position(InodeId directory, Optional<Name> after) {}
+  /// What remains to be read of a directory.
+  public sealed interface Position {}
+
+  /// @param after the last entry that was read
+  private record Entries(InodeId directory, Optional<Name> after) implements Position {}
+
+  private record Versions(RowRange<RestorePointIndex> remaining) implements Position {}
+
+  private record Subdirectories(RowRange<DeletedDentry> remaining) implements Position {}
 
   /// Continues surveys outside the commit loop.
   public interface Source {
@@ -50,6 +64,9 @@ public record TreeSurvey(
 
     /// Continues a survey, unless one of its tree is running.
     default void resume(TreeSurvey survey) {}
+
+    /// Hands a finished survey back, for a retry of the same request.
+    default void keep(TreeSurvey survey) {}
   }
 
   /// Returns the finished survey of a file or tree.
@@ -57,19 +74,40 @@ public record TreeSurvey(
   /// @throws RejectedException RETRY while a large tree is being read
   public static TreeSurvey of(StateReader state, Caller caller, Inode root)
       throws RejectedException {
+    return finish(
+        state, caller, root, /* history= */ false, caller.grants().surveys().take(root.key()));
+  }
+
+  /// Returns the owners in a live or deleted tree. A request may ask about several trees.
+  ///
+  /// @throws RejectedException RETRY while a large tree is being read
+  static Set<Integer> owners(StateReader state, Caller caller, Inode root, boolean history)
+      throws RejectedException {
+    Source background = caller.grants().surveys();
+    Optional<TreeSurvey> large = background.take(root.key());
+    TreeSurvey survey = finish(state, caller, root, history, large);
+    large.ifPresent(_ -> background.keep(survey));
+    return survey.owners();
+  }
+
+  private static TreeSurvey finish(
+      StateReader state, Caller caller, Inode root, boolean history, Optional<TreeSurvey> earlier)
+      throws RejectedException {
     int namespace = root.namespace();
     TreeSurvey start =
         new TreeSurvey(
             namespace,
             root.id(),
             state.counter(Counter.Kind.FEED, namespace),
-            root.children() == 0 ? List.of() : List.of(new Position(root.id(), Optional.empty())),
+            root.children() > 0 || history
+                ? List.of(new Entries(root.id(), Optional.empty()))
+                : List.of(),
             new TreeSet<>(List.of(root.ownership().uid())),
-            !root.isDirectory() && root.links() > 1);
-    Source background = caller.grants().surveys();
-    TreeSurvey survey = background.take(root.key()).orElse(start).step(state);
+            !root.isDirectory() && root.links() > 1,
+            history);
+    TreeSurvey survey = earlier.filter(it -> it.history == history).orElse(start).step(state);
     if (!survey.isFinished(state)) {
-      background.resume(survey);
+      caller.grants().surveys().resume(survey);
       throw new RejectedException(
           ErrorCode.RETRY, "the owners of the files in the tree are still being checked");
     }
@@ -100,24 +138,52 @@ public record TreeSurvey(
     TreeSurvey run() {
       long last = state.counter(Counter.Kind.FEED, namespace);
       if (position < state.counter(Counter.Kind.FEED_TRIMMED, namespace)) {
-        stack.addLast(new Position(tree, Optional.empty()));
+        stack.addLast(new Entries(tree, Optional.empty()));
         position = last;
       }
       while (rows++ < MAX_ROWS && (!stack.isEmpty() || position < last)) {
         if (stack.isEmpty()) {
           state.scan(FeedBatch.after(namespace, position), FEED_PAGE).forEach(this::replay);
         } else {
-          read(stack.removeLast());
+          switch (stack.removeLast()) {
+            case Entries it -> read(it);
+            case Versions it -> read(it);
+            case Subdirectories it -> read(it);
+          }
         }
       }
-      return new TreeSurvey(namespace, tree, position, List.copyOf(stack), found, linked);
+      return new TreeSurvey(namespace, tree, position, List.copyOf(stack), found, linked, history);
     }
 
-    private void read(Position at) {
+    private void read(Versions at) {
+      List<RestorePointIndex> page = state.scan(at.remaining(), ENTRY_PAGE);
+      if (page.size() == ENTRY_PAGE) {
+        stack.addLast(new Versions(at.remaining().after(page.getLast().key())));
+      }
+      for (RestorePointIndex entry : page) {
+        rows++;
+        FileVersion version = (FileVersion) state.get(entry.target()).orElseThrow();
+        found.add(RestorePointLookup.inodeOf(state, version).ownership().uid());
+      }
+    }
+
+    private void read(Subdirectories at) {
+      List<DeletedDentry> page = state.scan(at.remaining(), ENTRY_PAGE);
+      if (page.size() == ENTRY_PAGE) {
+        stack.addLast(new Subdirectories(at.remaining().after(page.getLast().key())));
+      }
+      page.forEach(entry -> stack.addLast(new Entries(entry.child(), Optional.empty())));
+    }
+
+    private void read(Entries at) {
+      if (history && at.after().isEmpty()) {
+        stack.addLast(new Versions(RestorePointIndex.versions(namespace, at.directory())));
+        stack.addLast(new Subdirectories(DeletedDentry.of(namespace, at.directory().value())));
+      }
       List<Dentry> page =
           state.scan(Dentry.after(namespace, at.directory(), at.after()), ENTRY_PAGE);
       if (page.size() == ENTRY_PAGE) {
-        stack.addLast(new Position(at.directory(), Optional.of(page.getLast().name())));
+        stack.addLast(new Entries(at.directory(), Optional.of(page.getLast().name())));
       }
       page.forEach(entry -> add(entry.child(), /* descend= */ true));
     }
@@ -128,8 +194,8 @@ public record TreeSurvey(
       if (inode != null) {
         found.add(inode.ownership().uid());
         linked |= !inode.isDirectory() && inode.links() > 1;
-        if (descend && inode.children() > 0) {
-          stack.addLast(new Position(id, Optional.empty()));
+        if (descend && (inode.children() > 0 || (history && inode.isDirectory()))) {
+          stack.addLast(new Entries(id, Optional.empty()));
         }
       }
     }

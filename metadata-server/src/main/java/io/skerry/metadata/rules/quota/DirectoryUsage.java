@@ -93,7 +93,7 @@ public final class DirectoryUsage {
       int namespace = directory.namespace();
       Optional<DirectoryQuota> quota = overlay.get(DirectoryQuota.key(namespace, directory.id()));
       if (quota.isEmpty()) {
-        overlay.put(new DirectoryQuota(namespace, directory.id(), extras.quota(), limits, 0, 0, 0));
+        overlay.put(DirectoryQuota.of(namespace, directory.id(), extras.quota(), limits));
         overlay.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
         QuotaScanWalk.assignEventually(overlay, directory, directory.id().value());
       } else if (!quota.get().limits().equals(limits)) {

@@ -1,7 +1,9 @@
 package io.skerry.metadata.rules.quota;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.state.StateReader;
 
 /// Decides whether trash entries must be evicted early, because the namespace quota is nearly
@@ -12,10 +14,15 @@ public final class TrashEviction {
 
   private TrashEviction() {}
 
-  public static boolean needsEviction(StateReader state, Namespace namespace) {
+  public static boolean needsEviction(StateReader state, Namespace namespace, long nowNanos) {
     int id = namespace.id();
-    return needsEviction(state.counter(Counter.Kind.BYTES_LIVE, id), namespace.quota().bytes())
-        || needsEviction(state.counter(Counter.Kind.INODES_LIVE, id), namespace.quota().inodes());
+    return (needsEviction(state.counter(Counter.Kind.BYTES_LIVE, id), namespace.quota().bytes())
+            || needsEviction(
+                state.counter(Counter.Kind.INODES_LIVE, id), namespace.quota().inodes()))
+        && state
+            .scan(TrashedInode.after(id, state.counter(Counter.Kind.TRASH_TRIMMED, id)), 1)
+            .stream()
+            .anyMatch(it -> it.removedNanos() < ProtectedHistory.limit(nowNanos));
   }
 
   private static boolean needsEviction(long usage, long limit) {

@@ -13,7 +13,6 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
-import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -96,13 +95,8 @@ public final class VersionRecorder {
         throw RejectedException.invalid(
             "Too many versions to delete at once; run skerry version purge first");
       }
-      if (!child.isDirectory()) {
-        return;
-      }
-      if (Permissions.isOwnerOrSuperuser(caller, child) || retention.canRemoveAll(caller, child)) {
+      if (child.isDirectory()) {
         directories.discard(child);
-      } else {
-        directories.record(entry, child, false);
       }
     }
   }
@@ -210,7 +204,7 @@ public final class VersionRecorder {
     if (isPermanent(file, name)) {
       keepPermanently(file, name);
     } else if (create(file, name)) {
-      retention.trim(name, LastWrite.of(file).uid(), policy.count());
+      retention.trim(name, LastWrite.of(file).uid());
     }
   }
 

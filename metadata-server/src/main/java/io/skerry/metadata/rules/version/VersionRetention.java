@@ -13,14 +13,15 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.PurgeRights;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,21 +77,39 @@ public final class VersionRetention {
             .filter(version -> !version.isPermanent() && version.names().contains(name))
             .map(FileVersion::author);
     int count = policy(state, namespace).count();
-    Map<Integer, Integer> seen = new TreeMap<>();
-    currentAuthor.ifPresent(author -> seen.put(author, -1));
-    evict(
-        name,
-        state.scanAll(RestorePointIndex.byAuthor(namespace, name)).stream()
-            .filter(it -> seen.merge(it.toAuthor(), 1, Integer::sum) > count)
-            .limit(MAX_REMOVED)
-            .toList());
+    state.scanAll(RestorePointIndex.byAuthor(namespace, name)).stream()
+        .collect(
+            Collectors.groupingBy(RestorePointIndex::toAuthor, TreeMap::new, Collectors.toList()))
+        .forEach((author, entries) ->
+            thin(
+                name,
+                currentAuthor.equals(Optional.of(author))
+                    ? entries.subList(1, entries.size())
+                    : entries,
+                count));
   }
 
-  /// Removes the version that follows an author's newest `kept`. An exact bound stops the scan
-  /// before the tombstones of earlier removals.
-  void trim(VersionName name, int author, int kept) {
-    var range = RestorePointIndex.byAuthor(namespace, name, author);
-    evict(name, state.scan(range, kept + 1).stream().skip(kept).toList());
+  /// Like [#trim(VersionName)], after one version of an author was added. An exact bound stops the
+  /// scan before the tombstones of earlier removals.
+  void trim(VersionName name, int author) {
+    int count = policy(state, namespace).count();
+    thin(name, state.scan(RestorePointIndex.byAuthor(namespace, name, author), count + 1), count);
+  }
+
+  /// @param entries one author's versions, newest first
+  private void thin(VersionName name, List<RestorePointIndex> entries, int count) {
+    if (entries.size() > count) {
+      List<Long> times =
+          entries.stream()
+              .map(it -> ((FileVersion) state.get(it.target()).orElseThrow()).createdNanos())
+              .toList();
+      evict(
+          name,
+          VersionThinning.surplus(times, count).stream()
+              .limit(MAX_REMOVED)
+              .map(entries::get)
+              .toList());
+    }
   }
 
   private void evict(VersionName name, List<RestorePointIndex> entries) {
@@ -120,7 +139,7 @@ public final class VersionRetention {
 
   /// Deletes the versions of a path that the caller may remove, and discards the caller's deleted
   /// directories at that path. Versions that another existing file shares remain in its history.
-  public Purged purge(Caller caller, PathHistory path) {
+  public Purged purge(Caller caller, PathHistory path) throws RejectedException {
     HistoryPermissions permissions = new HistoryPermissions(state, caller);
     long found = 0;
     long removed = 0;
@@ -150,8 +169,9 @@ public final class VersionRetention {
       for (DeletedDentry entry :
           state.scanAll(DeletedDentry.of(namespace, name.directory().value(), name.name()))) {
         found++;
-        if (Permissions.isOwnerOrSuperuser(
-            caller, state.get(entry.childKey()).orElseThrow().last())) {
+        Inode deleted = state.get(entry.childKey()).orElseThrow().last();
+        if (new PurgeRights(state, caller, namespace)
+            .covers(name.directory(), deleted, /* history= */ true)) {
           directories.discard(entry);
           affected.add(name.directory());
           removed++;
@@ -206,7 +226,7 @@ public final class VersionRetention {
             .collect(Collectors.toCollection(TreeSet::new));
     return RestorePointLookup.versions(state, namespace, from)
         .filter(it -> !it.isPermanent())
-        .filter(removable(caller, from).or(it -> it.inode().equals(file.id())))
+        .filter(deletable(caller, from).or(it -> it.inode().equals(file.id())))
         .filter(it -> !protectedAuthors.contains(it.author()))
         .limit(MAX_SHARED)
         .toList();
@@ -214,6 +234,14 @@ public final class VersionRetention {
 
   /// Returns a test for the versions of a name that the caller may purge.
   private Predicate<FileVersion> removable(Caller caller, VersionName name) {
+    return new PurgeRights(state, caller, namespace).coversAll(name.directory())
+        ? deletable(caller, name)
+        : deletable(caller, name)
+            .and(it -> RestorePointLookup.inodeOf(state, it).ownership().uid() == caller.uid());
+  }
+
+  /// Returns a test for the versions of a name whose files the caller could delete there.
+  private Predicate<FileVersion> deletable(Caller caller, VersionName name) {
     Optional<Inode> directory =
         new HistoryPermissions(state, caller).present(namespace, name.directory());
     if (directory.isEmpty() || canRemoveAll(caller, directory.get())) {
@@ -223,7 +251,7 @@ public final class VersionRetention {
   }
 
   /// Returns whether the caller may remove the entries of a directory regardless of their owners.
-  boolean canRemoveAll(Caller caller, Inode directory) {
+  private boolean canRemoveAll(Caller caller, Inode directory) {
     return canRemove(caller, directory, directory);
   }
 

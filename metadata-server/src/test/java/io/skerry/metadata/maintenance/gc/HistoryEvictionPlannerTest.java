@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.VersionFixture;
+import io.skerry.metadata.command.gc.AnswerSpaceRequest;
 import io.skerry.metadata.command.gc.MarkReclaimingSpace;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.maintenance.gc.HistoryEvictionPlanner.Plan;
@@ -19,6 +20,7 @@ import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// History gives up space only when the storage nodes are short of it, oldest first.
@@ -47,6 +49,32 @@ final class HistoryEvictionPlannerTest {
         fixture.store(), fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow());
   }
 
+  private Plan forOld() {
+    return planner().forSpace(Long.MAX_VALUE, Set.of());
+  }
+
+  @Test
+  void recentHistoryGivesWayOnlyToItsOwner() {
+    trash.setRetention(60);
+    files.save("deleted", 200);
+    long entry = trash.remove(ALICE, "deleted");
+    setFreeBytes(-1);
+    assertEquals(Plan.NONE, planner().forSpace(0, Set.of(BOB.uid())));
+    assertEquals(new Plan(List.of(entry), List.of(1L)), planner().forSpace(0, Set.of(ALICE.uid())));
+  }
+
+  @Test
+  void aWriterWhoHasNoHistoryLeftFails() {
+    var allocation = new AllocationRequest(fixture.openSession(ALICE), 1, 0, List.of(), 0);
+    var allocate = new AllocateChunks(ALICE, NAMESPACE, allocation, List.of());
+    files.save("f", 100, 100);
+    setFreeBytes(-1);
+    fixture.runOk(new AnswerSpaceRequest(ALICE.uid(), /* exhausted= */ true));
+    fixture.assertRejected(ErrorCode.NO_SPACE, allocate);
+    fixture.runOk(new AnswerSpaceRequest(ALICE.uid(), /* exhausted= */ false));
+    fixture.assertRejected(ErrorCode.RECLAIMING_SPACE, allocate);
+  }
+
   @Test
   void selectsTheOldestHistoryOnlyIfItExceedsTheLittleSpaceLeft() {
     trash.setRetention(60);
@@ -57,12 +85,12 @@ final class HistoryEvictionPlannerTest {
     setFreeBytes(CAPACITY / 2);
     assertFalse(planner().mayBeShort());
     setFreeBytes(900); // below a tenth, but more than history occupies
-    assertEquals(Plan.NONE, planner().forSpace());
+    assertEquals(Plan.NONE, forOld());
     setFreeBytes(700);
     assertTrue(planner().mayBeShort());
-    assertEquals(new Plan(List.of(entry), List.of(1L, 2L)), planner().forSpace());
+    assertEquals(new Plan(List.of(entry), List.of(1L, 2L)), forOld());
     setFreeBytes(-1);
-    assertEquals(new Plan(List.of(entry), List.of(1L, 2L, 3L, 4L)), planner().forSpace());
+    assertEquals(new Plan(List.of(entry), List.of(1L, 2L, 3L, 4L)), forOld());
   }
 
   @Test

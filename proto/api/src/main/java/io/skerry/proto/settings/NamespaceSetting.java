@@ -159,7 +159,7 @@ public final class NamespaceSetting<T> {
           SettingType.duration().or("disabled", Duration.ZERO),
           DEFAULT_RETENTION,
           "How long deleted files can be restored; also applies to files already in the trash."
-              + " They count toward the quota, and the oldest are purged above 15/16 of it.");
+              + " They count toward the quota. For seven days, they give way only to their owner's writes.");
 
   /// The limit on the bytes of file data; 0 if unlimited.
   public static final NamespaceSetting<Long> QUOTA_BYTES =
@@ -167,7 +167,8 @@ public final class NamespaceSetting<T> {
           "quota-bytes",
           SettingType.byteLimit(),
           0L,
-          "Limit on file data, including uploads in progress and excluding holes and redundancy.");
+          "Limit on file data, including the trash, versions and uploads in progress, and excluding"
+              + " holes and redundancy.");
 
   /// The limit on the number of inodes; 0 if unlimited.
   public static final NamespaceSetting<Long> QUOTA_INODES =
@@ -197,15 +198,15 @@ public final class NamespaceSetting<T> {
 
   /// The number of hourly snapshots to keep; older ones are deleted.
   public static final NamespaceSetting<Integer> SNAPSHOTS_HOURLY =
-      schedule("snapshots-hourly", "every hour");
+      schedule("snapshots-hourly", "every hour", 0);
 
   /// The number of daily snapshots to keep; older ones are deleted.
   public static final NamespaceSetting<Integer> SNAPSHOTS_DAILY =
-      schedule("snapshots-daily", "every day at 00:00 UTC");
+      schedule("snapshots-daily", "every day at 00:00 UTC", 7);
 
   /// The number of weekly snapshots to keep; older ones are deleted.
   public static final NamespaceSetting<Integer> SNAPSHOTS_WEEKLY =
-      schedule("snapshots-weekly", "every Monday at 00:00 UTC");
+      schedule("snapshots-weekly", "every Monday at 00:00 UTC", 0);
 
   /// The number of earlier versions that each file keeps; 0 disables versions.
   public static final NamespaceSetting<Integer> VERSIONS =
@@ -213,7 +214,8 @@ public final class NamespaceSetting<T> {
           "versions",
           SettingType.count(0, VersionPolicy.MAX_COUNT).or("disabled", 0),
           100,
-          "Earlier versions to keep of each file, at most 1000. See: skerry version.");
+          "Earlier versions to keep of each file, at most 1000. More are thinned by age. See: skerry"
+              + " version.");
 
   /// How long replaced content is kept as a version; zero if unlimited.
   public static final NamespaceSetting<Duration> VERSIONS_MAX_AGE =
@@ -230,8 +232,8 @@ public final class NamespaceSetting<T> {
           "history-bytes",
           SettingType.byteLimit(),
           0L,
-          "Limit on data that only snapshots and file versions use. Above it, the oldest versions"
-              + " are deleted and new snapshots are refused.");
+          "Limit on data that only snapshots and file versions use. Above it, new snapshots are"
+              + " refused, and the oldest versions give way as they do to a quota.");
 
   /// The limit on the number of history rows; 0 if unlimited.
   public static final NamespaceSetting<Long> HISTORY_ROWS =
@@ -295,11 +297,11 @@ public final class NamespaceSetting<T> {
     ALL.add(this);
   }
 
-  private static NamespaceSetting<Integer> schedule(String name, String when) {
+  private static NamespaceSetting<Integer> schedule(String name, String when, int kept) {
     return new NamespaceSetting<>(
         name,
         SettingType.count(0, MAX_SCHEDULED_SNAPSHOTS),
-        0,
+        kept,
         "Take a snapshot " + when + " and keep the newest N; 0 keeps none.");
   }
 

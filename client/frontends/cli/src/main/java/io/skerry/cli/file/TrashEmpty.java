@@ -12,9 +12,8 @@ import picocli.CommandLine.Parameters;
     name = "empty",
     header = "Permanently delete trash entries at or below a path.",
     description = {
-      "Space is freed within seconds, or later for large trees. Only administrators can purge"
-          + " trees",
-      "that other users deleted. To bypass the trash, use skerry rm --skip-trash.",
+      "Space is freed within seconds, or later for large trees. Only their owner, the namespace's",
+      "owner and administrators can purge files. To bypass the trash, use skerry rm --skip-trash.",
       "File versions and snapshots keep their copies; see skerry version purge."
     },
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
@@ -33,5 +32,8 @@ public final class TrashEmpty extends PathCommand {
   private void empty(FileSystem files, RemotePath path) throws IOException {
     long purged = files.trash().empty(path.path());
     printLine(path + ": " + purged + " permanently deleted");
+    if (files.trash().list(path.path()).iterator().hasNext()) {
+      terminal().note("entries with other users' files stay in the trash");
+    }
   }
 }

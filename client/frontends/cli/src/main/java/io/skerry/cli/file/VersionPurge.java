@@ -3,6 +3,7 @@ package io.skerry.cli.file;
 import io.skerry.client.FileVersions;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Permanently deletes the history of a path.
 @Command(
@@ -14,14 +15,20 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "  skerry version purge /demo/passwords.txt",
-      "  skerry version purge /demo/deleted-directory"
+      "  skerry version purge /demo/deleted-directory",
+      "  skerry version purge -r /demo/scratch"
     })
 public final class VersionPurge extends VersionSubcommand {
+  @Option(
+      names = {"-r", "-R", "--recursive"},
+      description = "Purge every file at or below PATH, as far as you may.")
+  private boolean recursive;
+
   @Override
   void run(FileVersions versions, String path) throws IOException {
     printLine(
         path
-            + (versions.purge(path) == 0
+            + ((recursive ? versions.purgeTree(path) : versions.purge(path)) == 0
                 ? ": no earlier versions"
                 : ": history permanently deleted"));
   }

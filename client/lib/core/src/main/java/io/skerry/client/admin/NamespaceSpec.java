@@ -94,7 +94,9 @@ public record NamespaceSpec(
 
   /// Returns a spec without the trash and file versions.
   public NamespaceSpec withoutHistory() {
-    return with(NamespaceSetting.TRASH, Duration.ZERO).with(NamespaceSetting.VERSIONS, 0);
+    return with(NamespaceSetting.TRASH, Duration.ZERO)
+        .with(NamespaceSetting.VERSIONS, 0)
+        .with(NamespaceSetting.SNAPSHOTS_DAILY, 0);
   }
 
   private NamespaceSpec copy(Consumer<Draft> change) {

@@ -19,16 +19,24 @@ import io.skerry.proto.rpc.PurgeVersionsRequest;
 import io.skerry.proto.rpc.VersionEntry;
 import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /// Implements [FileVersions] with metadata requests and the read-only paths of versions.
 public final class VersionCalls implements FileVersions {
   private static final int OWNER_ONLY = 0700;
   private static final int PERMISSION_BITS = 0777;
   private static final int MAX_LINKS = 40;
+  private static final Set<ErrorCode> SKIPPED =
+      EnumSet.of(ErrorCode.PERMISSION_DENIED, ErrorCode.NOT_FOUND, ErrorCode.IS_A_DIRECTORY);
 
   private final MetadataCalls calls;
   private final FileSystem files;
@@ -228,6 +236,58 @@ public final class VersionCalls implements FileVersions {
     } while (deleted > 0);
     if (total == 0 && files.stat(path, LinkPolicy.FOLLOW).isDirectory()) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, file.toString());
+    }
+    return total;
+  }
+
+  @Override
+  public long purgeTree(String path) throws SkerryException {
+    boolean exists = files.exists(path);
+    if (exists && !files.stat(path).isDirectory()) {
+      return purge(path);
+    }
+    long total = 0;
+    Deque<String> directories = new ArrayDeque<>(List.of(path));
+    while (!directories.isEmpty()) {
+      String directory = directories.pop();
+      try {
+        total += purgeEntries(directory, directories);
+      } catch (SkerryException e) {
+        if (directory.equals(path) && !exists && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+          return purge(path); // a deleted file
+        } else if (directory.equals(path) || !SKIPPED.contains(e.errorCode())) {
+          throw e;
+        }
+      }
+    }
+    return total;
+  }
+
+  /// @param subdirectories receives the directories that remain to be visited
+  private long purgeEntries(String directory, Deque<String> subdirectories) throws SkerryException {
+    long total = 0;
+    for (VersionedName name : listDirectory(directory)) {
+      String path = directory + '/' + name.name();
+      try {
+        total += purge(path);
+      } catch (SkerryException e) {
+        if (!SKIPPED.contains(e.errorCode())) {
+          throw e;
+        } else if (name.directory()) {
+          subdirectories.push(path);
+        }
+      }
+    }
+    try {
+      if (files.exists(directory)) {
+        for (FileStatus entry : files.listNames(directory)) {
+          if (entry.isDirectory()) {
+            subdirectories.push(entry.path());
+          }
+        }
+      }
+    } catch (UncheckedIOException e) {
+      throw (SkerryException) Objects.requireNonNull(e.getCause());
     }
     return total;
   }
