@@ -16,6 +16,7 @@ import io.skerry.proto.stored.ShardsRow;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -46,6 +47,7 @@ final class ChunkRows {
         .setChecksum(r.checksum())
         .setLiveBytes(r.liveBytes())
         .setHistoryBytes(r.historyBytes())
+        .setContentKind(r.contentKind().number())
         .setSalt(UnsafeByteOperations.unsafeWrap(r.salt().toBytes()))
         .setCiphertextDigest(UnsafeByteOperations.unsafeWrap(r.ciphertextDigest().toBytes()))
         .setNamespace(r.namespace())
@@ -97,7 +99,8 @@ final class ChunkRows {
             ? List.of()
             : r.getSecondariesList().stream()
                 .map(it -> new Chunk.Secondary(it.getPg(), it.getEpoch(), it.getBackup()))
-                .toList());
+                .toList(),
+        ContentKind.ofNumber(r.getContentKind()));
   }
 
   static MessageLite message(Relocation r) {

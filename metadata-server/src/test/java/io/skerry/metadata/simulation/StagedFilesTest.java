@@ -430,7 +430,8 @@ class StagedFilesTest {
         /* inherit= */ false,
         /* replaceXattrs= */ false,
         /* fromUmask= */ false,
-        Optional.empty());
+        Optional.empty(),
+        OptionalInt.empty());
   }
 
   @ParameterizedTest

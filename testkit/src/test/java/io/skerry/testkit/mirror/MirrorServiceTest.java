@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.ActivityFilter;
+import io.skerry.client.Skerry;
+import io.skerry.client.VersionStatus;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
@@ -16,6 +19,8 @@ import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorService;
 import io.skerry.mirror.MirrorService.Exit;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Role;
@@ -24,6 +29,7 @@ import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.sync.namespace.MirrorSide;
+import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,6 +104,31 @@ class MirrorServiceTest extends TwoNamespaces {
       assertEquals(0, at(first).verify().divergent());
       return idle.equals(row(first).recoveryPoint());
     });
+  }
+
+  @Test
+  void replicaNamesTheUsersWhoWroteAtThePrimary(LocalCluster cluster) throws Exception {
+    admin
+        .cluster()
+        .updateNamespace(first.namespace(), NamespaceSettings.of(NamespaceSetting.VERSIONS, 10));
+    put(a + "plan", "", "alice", 0666);
+    pair(Mode.PUSH);
+    for (String user : List.of("bob", "alice")) {
+      try (Skerry client = cluster.connect(user)) {
+        // A small file is copied in a batch, and a large one is staged.
+        Contents.overwrite(
+            client.files(), a + "plan", Contents.of(1, user.equals("bob") ? 10 : 300_000));
+      }
+      runOnce();
+    }
+    assertEquals(
+        List.of("alice", "bob"),
+        files.versions().list(b + "plan").stream().map(VersionStatus::author).toList());
+    assertEquals(
+        List.of("alice", "bob"),
+        files.activity().list(b + "plan", ActivityFilter.ALL, 0, 10).entries().stream()
+            .map(it -> it.author().user())
+            .toList());
   }
 
   private List<String> writeUntilReadOnly() {

@@ -27,6 +27,8 @@ import java.util.Optional;
 ///   make the entry private, and no mode makes a private entry shared.
 /// @param sharing replaces that of the entry; for administrators and mirror identities. A cluster
 ///   ignores it until its upgrade from 0.1.0 is finalized.
+/// @param writer name or numeric ID of the user who wrote a file's content at another site; ignored
+///   unless a mirror service or a failover sets it
 public record EntryAttributes(
     int mode,
     Optional<Instant> atime,
@@ -39,7 +41,8 @@ public record EntryAttributes(
     boolean inherit,
     boolean mirrored,
     boolean fromUmask,
-    Optional<EntrySharing> sharing) {
+    Optional<EntrySharing> sharing,
+    Optional<String> writer) {
   public EntryAttributes {
     xattrs = Map.copyOf(xattrs);
     acl = List.copyOf(acl);
@@ -70,6 +73,7 @@ public record EntryAttributes(
         inherit,
         mirrored,
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -113,7 +117,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with other timestamps.
@@ -130,7 +135,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with another owner and group.
@@ -147,7 +153,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with other extended attributes.
@@ -164,7 +171,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with other ACLs.
@@ -181,7 +189,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with [#inherit] set.
@@ -198,7 +207,8 @@ public record EntryAttributes(
         true,
         mirrored,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with another value of [#fromUmask].
@@ -215,7 +225,8 @@ public record EntryAttributes(
         inherit,
         mirrored,
         value,
-        sharing);
+        sharing,
+        writer);
   }
 
   /// Returns a copy with other sharing.
@@ -232,7 +243,26 @@ public record EntryAttributes(
         inherit,
         mirrored,
         fromUmask,
-        newSharing);
+        newSharing,
+        writer);
+  }
+
+  /// Returns a copy with a writer.
+  public EntryAttributes withWriter(String newWriter) {
+    return new EntryAttributes(
+        mode,
+        atime,
+        mtime,
+        owner,
+        group,
+        xattrs,
+        acl,
+        defaultAcl,
+        inherit,
+        mirrored,
+        fromUmask,
+        sharing,
+        Optional.of(newWriter));
   }
 
   /// Returns a copy with [#mirrored] set.
@@ -249,6 +279,7 @@ public record EntryAttributes(
         inherit,
         true,
         fromUmask,
-        sharing);
+        sharing,
+        writer);
   }
 }

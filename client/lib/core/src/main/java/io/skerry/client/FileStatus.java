@@ -40,6 +40,8 @@ import java.util.Optional;
 ///   restored the entry to where it is
 /// @param sharing for mirror links; empty for other users than administrators, and instead of
 ///   [EntrySharing#NONE]. A namespace's root has it if the cluster's format level can store it
+/// @param writer for mirror links: the user who wrote a file's content; empty if the owner did, and
+///   for other users than administrators
 public record FileStatus(
     String path,
     String name,
@@ -66,7 +68,8 @@ public record FileStatus(
     boolean isPrivate,
     boolean hasShares,
     boolean movedByOther,
-    Optional<EntrySharing> sharing) {
+    Optional<EntrySharing> sharing,
+    Optional<String> writer) {
   /// Creates a status that is private if its mode is owner-only.
   public FileStatus(
       String path,
@@ -116,6 +119,7 @@ public record FileStatus(
         (mode & 077) == 0,
         false,
         false,
+        Optional.empty(),
         Optional.empty());
   }
 

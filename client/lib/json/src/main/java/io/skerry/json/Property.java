@@ -22,7 +22,8 @@ record Property(String key, Method accessor, Format format) {
         protected List<Property> computeValue(Class<?> type) {
           List<Property> properties = new ArrayList<>();
           for (RecordComponent component : type.getRecordComponents()) {
-            if (type == FileStatus.class && component.getName().equals("sharing")) {
+            if (type == FileStatus.class
+                && Set.of("sharing", "writer").contains(component.getName())) {
               continue; // only for mirrors
             }
             Method accessor = component.getAccessor();

@@ -9,6 +9,7 @@ import io.skerry.metadata.command.rollback.StartTimeline;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.rules.feed.Causes;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.state.Change;
@@ -124,7 +125,7 @@ public final class Batch {
       if (!check.admits(overlay)) {
         return Optional.empty();
       }
-      feed.add(overlay, pending, entries, submission.caller().cause(0));
+      feed.add(overlay, pending, entries, Causes.of(overlay, submission.caller(), 0));
       pending.merge(overlay);
     }
     return Optional.of(outcome);

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.session.LockFence;
 import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.feed.Causes;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.rules.object.BucketNames;
@@ -127,7 +128,7 @@ record RequestDeduplicator(
     if (!admission.admits(overlay)) {
       return Optional.empty();
     }
-    feed.add(overlay, batch, entries, caller.cause(0));
+    feed.add(overlay, batch, entries, Causes.of(overlay, caller, 0));
     batch.merge(overlay);
     return Optional.of(outcome);
   }

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.rules.inode.CarriedSharing;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Overlay;
@@ -46,7 +47,10 @@ final class SaveTracker {
       if (previous.isEmpty() || previous.get().version() != file.version()) {
         boolean versioned = VersionRecorder.isActive(overlay, file.namespace());
         LastWrite write =
-            new LastWrite(caller.uid(), file.times().ctimeNanos(), versioned ? writer.id() : 0);
+            new LastWrite(
+                author(overlay, caller, file),
+                file.times().ctimeNanos(),
+                versioned ? writer.id() : 0);
         Inode written = file.withExtras(file.extras().withLastWrite(write));
         overlay.put(written);
         previous
@@ -57,6 +61,15 @@ final class SaveTracker {
                     .keep(old, VersionName.of(old)));
       }
     }
+  }
+
+  /// New data has no writer, unless a mirror has named the one at the other site.
+  private static int author(Overlay overlay, Caller caller, Inode file) {
+    LastWrite named = file.extras().lastWrite();
+    return !named.equals(LastWrite.UNKNOWN)
+            && CarriedSharing.isCopiedBy(overlay, caller, file.namespace())
+        ? named.uid()
+        : caller.uid();
   }
 
   /// Clients do not run a hook that somebody else has edited, so that is recorded without versions

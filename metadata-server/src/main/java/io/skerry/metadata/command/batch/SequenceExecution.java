@@ -6,6 +6,7 @@ import io.skerry.metadata.command.fs.UndoChange;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.rules.feed.Causes;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.rules.object.BucketNames;
@@ -115,7 +116,7 @@ final class SequenceExecution {
   void merge(FeedRecorder feed) {
     for (Step step : steps) {
       Overlay overlay = step.changes().rebase(batch).orElseThrow();
-      feed.add(overlay, batch, step.entries(), caller.cause(step.undoes()));
+      feed.add(overlay, batch, step.entries(), Causes.of(overlay, caller, step.undoes()));
       batch.merge(overlay);
     }
   }

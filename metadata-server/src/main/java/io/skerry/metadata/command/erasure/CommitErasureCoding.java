@@ -25,6 +25,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -146,7 +147,8 @@ public record CommitErasureCoding(
             digests.get(shard),
             List.of(),
             Math.max(1, (int) ((long) length * parent.storedBytes() / parent.length())),
-            List.of()));
+            List.of(),
+            ContentKind.PLAIN));
     Relocations.startUnlessSuited(state, parent.namespace(), verified.group());
   }
 }

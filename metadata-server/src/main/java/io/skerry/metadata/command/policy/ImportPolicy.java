@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.policy;
 
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_DAILY;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.file.Share;
@@ -14,6 +16,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.MirrorConfig;
@@ -72,8 +75,12 @@ public record ImportPolicy(Mirror link, Baseline received, MirroredPolicy seenBy
       if (!copied) {
         baseline = new Baseline(new MirroredPolicy(0, 0, closed, received.policy().settings()), 0);
       }
-      // The schedule that a former primary still has is the link's, but a new replica's is its own.
-      HistoryPolicy own = row.replicaSchedule().orElse(copied ? HistoryPolicy.NONE : row.history());
+      // A new replica's schedule is its own. A former primary's has moved to the new one, so it
+      // continues only as many daily snapshots as a new namespace takes.
+      int daily = Math.min(row.history().daily(), NamespaceSettings.EMPTY.get(SNAPSHOTS_DAILY));
+      HistoryPolicy own =
+          row.replicaSchedule()
+              .orElse(copied ? new HistoryPolicy(0, daily, 0, 0, 0) : row.history());
       next = withOwnSchedule(with(row, baseline.policy()), own);
     }
     return Stream.<Row>of(next, exchange.withBaseline(baseline))

@@ -105,9 +105,10 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
   }
 
   private boolean canTake(StateReader state, Namespace row, SnapshotSchedule schedule) {
-    // A replica is consistent only between the rounds of its mirror.
+    // A replica is consistent only between the rounds of its mirror, and empty before the first.
     return isDue(state, row, schedule)
-        && state.mirrors(namespace).stream().noneMatch(it -> it.snapshots().dirty())
+        && state.mirrors(namespace).stream()
+            .noneMatch(it -> it.snapshots().dirty() || it.isInitialCopy())
         && refusal(state, row, schedule).isEmpty();
   }
 

@@ -9,6 +9,7 @@ import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.PackRange;
 import java.util.Comparator;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 /// @param storedBytes size of one replica, after compression and encryption; an estimate for a
 ///   shard
 /// @param secondaries the other placement groups that hold it during a relocation (ADR 0060)
+/// @param contentKind what its writer reported, if it was written as the start of a file (ADR 0075)
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -54,7 +56,8 @@ public record Chunk(
     CiphertextDigest ciphertextDigest,
     List<StoredCopy> copies,
     int storedBytes,
-    List<Secondary> secondaries)
+    List<Secondary> secondaries,
+    ContentKind contentKind)
     implements Row {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
   public static final int NO_GROUP = 0;
@@ -133,7 +136,8 @@ public record Chunk(
         CiphertextDigest.NONE,
         List.of(),
         length,
-        List.of());
+        List.of(),
+        ContentKind.PLAIN);
   }
 
   /// Creates a chunk that is not erasure-coded.
@@ -363,7 +367,8 @@ public record Chunk(
           ciphertextDigest,
           copies,
           storedBytes,
-          secondaries);
+          secondaries,
+          contentKind);
     }
   }
 }

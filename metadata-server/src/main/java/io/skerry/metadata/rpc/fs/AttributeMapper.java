@@ -50,7 +50,8 @@ final class AttributeMapper {
         message.getFromUmask(),
         message.hasSharing()
             ? Optional.of(SharingMapper.carried(message.getSharing(), names))
-            : Optional.empty());
+            : Optional.empty(),
+        message.hasWriter() ? OptionalInt.of(names.uid(message.getWriter())) : OptionalInt.empty());
   }
 
   Restrictions restrictions(RestrictionsInfo message) {

@@ -50,6 +50,7 @@ import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ContentKind;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -353,6 +354,7 @@ public final class ContentCalls {
           decoded
               .withSaltAndDigest(salt(chunk), digest(chunk))
               .withStoredBytes(chunk.getStoredBytes())
+              .withContentKind(ContentKind.ofNumber(chunk.getContentKind()))
               .withMappings(
                   chunk.getMappingsList().stream().map(ContentCalls::extentMapping).toList()));
     }

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.rules.inode.CarriedSharing;
 import io.skerry.metadata.rules.inode.SystemAttribute;
 import io.skerry.metadata.rules.permission.Caller;
@@ -19,6 +20,10 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
     if (CarriedSharing.isAvailableTo(caller)) {
       CarriedSharing.of(state, inode)
           .ifPresent(it -> attributes.setSharing(SharingMapper.message(it, rows)));
+      int writer = LastWrite.of(inode).uid();
+      if (writer != inode.ownership().uid()) {
+        attributes.setWriter(rows.userName(writer));
+      }
     }
     return attributes
         .setInode(inode.id().value())

@@ -5,6 +5,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 /// @param salt the salt of its key
 /// @param ciphertextDigest computed by the writer; `NONE` for an inline chunk
 /// @param storedBytes size of the encrypted blocks according to the writer; 0 if unknown
+/// @param contentKind according to the writer, if the chunk holds the start of the file
 public record NewChunk(
     long offset,
     ChunkId chunk,
@@ -29,7 +31,8 @@ public record NewChunk(
     List<ExtentMapping> mappings,
     ChunkSalt salt,
     CiphertextDigest ciphertextDigest,
-    int storedBytes) {
+    int storedBytes,
+    ContentKind contentKind) {
   public NewChunk {
     receipts = List.copyOf(receipts);
     mappings = List.copyOf(mappings);
@@ -46,7 +49,8 @@ public record NewChunk(
         List.of(),
         ChunkSalt.NONE,
         CiphertextDigest.NONE,
-        0);
+        0,
+        ContentKind.PLAIN);
   }
 
   /// Creates an inline chunk.
@@ -60,7 +64,8 @@ public record NewChunk(
         List.of(),
         ChunkSalt.NONE,
         CiphertextDigest.NONE,
-        0);
+        0,
+        ContentKind.PLAIN);
   }
 
   /// Chunk data sent with a commit.
@@ -81,17 +86,58 @@ public record NewChunk(
 
   public NewChunk withMappings(List<ExtentMapping> changed) {
     return new NewChunk(
-        offset, chunk, length, receipts, inline, changed, salt, ciphertextDigest, storedBytes);
+        offset,
+        chunk,
+        length,
+        receipts,
+        inline,
+        changed,
+        salt,
+        ciphertextDigest,
+        storedBytes,
+        contentKind);
   }
 
   public NewChunk withStoredBytes(int changed) {
     return new NewChunk(
-        offset, chunk, length, receipts, inline, mappings, salt, ciphertextDigest, changed);
+        offset,
+        chunk,
+        length,
+        receipts,
+        inline,
+        mappings,
+        salt,
+        ciphertextDigest,
+        changed,
+        contentKind);
+  }
+
+  public NewChunk withContentKind(ContentKind changed) {
+    return new NewChunk(
+        offset,
+        chunk,
+        length,
+        receipts,
+        inline,
+        mappings,
+        salt,
+        ciphertextDigest,
+        storedBytes,
+        changed);
   }
 
   public NewChunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
     return new NewChunk(
-        offset, chunk, length, receipts, inline, mappings, changedSalt, changedDigest, storedBytes);
+        offset,
+        chunk,
+        length,
+        receipts,
+        inline,
+        mappings,
+        changedSalt,
+        changedDigest,
+        storedBytes,
+        contentKind);
   }
 
   /// Returns the initial extent and one per mapping. Out-of-order mappings produce empty extents.

@@ -16,7 +16,9 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +96,10 @@ public record ChunkCommitter(
         chunk.ciphertextDigest(),
         List.of(),
         length,
-        List.of());
+        List.of(),
+        chunk.contentKind() == ContentKind.PLAIN || state.hasFormat(FormatLevel.RELEASE_0_2)
+            ? chunk.contentKind()
+            : ContentKind.PLAIN);
   }
 
   public static RejectedException notAllocated(ChunkId chunk) {

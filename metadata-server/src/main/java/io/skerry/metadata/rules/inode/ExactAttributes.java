@@ -3,6 +3,7 @@ package io.skerry.metadata.rules.inode;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.file.ModeOrigin;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.AclRules;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 /// @param inherit whether to keep the mode and ACLs that a new inode has derived from its parent
 /// @param fromUmask whether `mode` is only the result of a umask, and so makes nothing private
 /// @param sharing replaces that of the inode
+/// @param writer the uid that wrote a file's content at another site
 public record ExactAttributes(
     int mode,
     OptionalLong atimeNanos,
@@ -43,7 +45,8 @@ public record ExactAttributes(
     boolean inherit,
     boolean replaceXattrs,
     boolean fromUmask,
-    Optional<CarriedSharing> sharing) {
+    Optional<CarriedSharing> sharing,
+    OptionalInt writer) {
   /// Returns attributes with these permission bits and no ACL.
   public static ExactAttributes ofMode(int mode) {
     return new ExactAttributes(
@@ -58,7 +61,8 @@ public record ExactAttributes(
         /* inherit= */ false,
         /* replaceXattrs= */ false,
         /* fromUmask= */ false,
-        Optional.empty());
+        Optional.empty(),
+        OptionalInt.empty());
   }
 
   /// Returns the mode as a program would request it for a new entry.
@@ -107,6 +111,12 @@ public record ExactAttributes(
       var row =
           new ExtendedAttribute(inode.namespace(), inode.id(), xattr.getKey(), xattr.getValue());
       changed = ExtendedAttributes.put(state, changed, row);
+    }
+    if (writer.isPresent()
+        && inode.type() == FileType.REGULAR
+        && CarriedSharing.isCopiedBy(state, caller, inode.namespace())) {
+      LastWrite write = new LastWrite(writer.getAsInt(), nowNanos, 0);
+      changed = changed.withExtras(changed.extras().withLastWrite(write));
     }
     long atime = atimeNanos.orElse(inode.times().atimeNanos());
     long mtime = mtimeNanos.orElse(inode.times().mtimeNanos());

@@ -48,7 +48,8 @@ class PreconditionTest {
         /* inherit= */ false,
         /* replaceXattrs= */ false,
         /* fromUmask= */ false,
-        Optional.empty());
+        Optional.empty(),
+        OptionalInt.empty());
   }
 
   private Unlink deleteIf(Inode seen) {

@@ -37,6 +37,7 @@ import io.skerry.metadata.model.mirror.AccessExchange.Baseline;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirroredPolicy;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.generation.RestorePointLookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -360,7 +361,9 @@ class MirrorCommandsTest {
         NamespaceUpdates.of(
             ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1)));
     Mirror replica = fixture.store().get(Mirror.key(NAMESPACE, 0)).orElseThrow();
-    fixture.runOk(new ImportPolicy(replica, Baseline.NONE, MirroredPolicy.INITIAL));
+    var none = NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 0);
+    var received = new Baseline(new MirroredPolicy(0, 0, Roles.OPEN, none), 0);
+    fixture.runOk(new ImportPolicy(replica, received, MirroredPolicy.INITIAL));
     assertDone(write(SERVICE));
     fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
     assertEquals(List.of(), snapshots());

@@ -131,7 +131,8 @@ class ReplicaRulesTest {
             false,
             true,
             /* fromUmask= */ false,
-            Optional.empty());
+            Optional.empty(),
+            OptionalInt.empty());
     return new SetExactAttributes(fixture.tick(), caller, at(path), attributes);
   }
 
@@ -310,6 +311,7 @@ class ReplicaRulesTest {
     start(Role.REPLICA);
     importSettings(
         NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_HOURLY, 3)
+            .with(NamespaceSetting.SNAPSHOTS_DAILY, 0)
             .with(NamespaceSetting.HISTORY_ROWS, 1L));
     assertEquals(new HistoryPolicy(3, 2, 0, 0, 1), namespace().history());
     endRound();
@@ -326,13 +328,29 @@ class ReplicaRulesTest {
   }
 
   @Test
-  void formerPrimaryTakesNoSnapshotBeforeItsFirstImport() {
+  void formerPrimaryContinuesItsDailySnapshotsAfterItsFirstImport() {
     fixture.runOk(
         NamespaceUpdates.of(
             ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 2)));
     start(Role.REPLICA);
     endRound();
     assertEquals(List.of(), snapshots());
+    importSettings(NamespaceSettings.EMPTY);
+    fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
+    assertEquals(List.of("auto-daily-1970-01-01-replica"), snapshots());
+  }
+
+  @Test
+  void newReplicaTakesItsFirstSnapshotOnceItHasTheFiles() {
+    fixture.runOk(
+        NamespaceUpdates.of(
+            ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 7)));
+    start(Role.REPLICA);
+    importSettings(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 0));
+    fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
+    assertEquals(List.of(), snapshots());
+    endRound();
+    assertEquals(List.of("auto-daily-1970-01-01-replica"), snapshots());
   }
 
   @Test

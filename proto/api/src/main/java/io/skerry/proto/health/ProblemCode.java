@@ -194,6 +194,11 @@ public enum ProblemCode implements DiagnosticCode {
   STORE_DATA_DAMAGED(
       "The only copy of some data is missing or corrupt in its store.",
       "Restore the objects in the store, or replace the files that `skerry fsck --data` lists."),
+  MASS_REWRITE(
+      "One credential has replaced at least 20 files with data that looks encrypted, as ransomware"
+          + " does.",
+      "[Revoke the credential](../operations/monitoring.md#mass-rewrites), and run the `skerry"
+          + " undo` command in the message."),
   MIRROR_FAILOVER_UNFINISHED(
       "A failover was interrupted, and the namespace is read-only.",
       "Run `skerry mirror failover` again."),

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Gives copies the attributes of their originals. Thread-safe.
 record AttributeCopier(RoundContext round) {
@@ -45,7 +46,16 @@ record AttributeCopier(RoundContext round) {
 
   /// Returns the attributes for the copy of an entry of the source.
   EntryAttributes forCopyOf(FileStatus original) throws IOException {
-    return forTarget(original, read(round.source(), original));
+    EntryAttributes attributes = forTarget(original, read(round.source(), original));
+    if (!original.isRegular()) {
+      return attributes;
+    }
+    AccountTranslation source = round.source().side().accounts();
+    String writer =
+        original.writer().isPresent()
+            ? source.toCommon(false, original.writer().get(), OptionalInt.empty())
+            : source.owner(original);
+    return attributes.withWriter(round.target().side().accounts().fromCommon(false, writer));
   }
 
   /// Adds the times of the original, and what a root records about its namespace.

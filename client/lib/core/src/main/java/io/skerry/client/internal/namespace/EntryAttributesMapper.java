@@ -34,6 +34,7 @@ public final class EntryAttributesMapper {
       message.setMtimeNanos(nanos(path, attributes.mtime().get()));
     }
     attributes.sharing().map(EntrySharingMapper::message).ifPresent(message::setSharing);
+    attributes.writer().ifPresent(message::setWriter);
     attributes.owner().ifPresent(message::setOwner);
     attributes.group().ifPresent(message::setGroup);
     attributes

@@ -47,7 +47,8 @@ public final class FileStatusMapper {
         attributes.getMovedByOther(),
         attributes.hasSharing()
             ? Optional.of(EntrySharingMapper.sharing(attributes.getSharing()))
-            : Optional.empty());
+            : Optional.empty(),
+        attributes.hasWriter() ? Optional.of(attributes.getWriter()) : Optional.empty());
   }
 
   /// Returns a status with the version that the caller wrote. A response may already include

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.wire.Capability;
 import io.skerry.transport.marshal.BlockRun;
@@ -53,6 +54,11 @@ public final class PendingChunk {
   private int pacedBytes;
   private int limit;
   private int maxLength = Integer.MAX_VALUE;
+
+  /// The offset in the chunk of the file's first byte; negative if the chunk lacks it.
+  private int fileStart;
+
+  private ContentKind contentKind = ContentKind.PLAIN;
   private boolean packed;
   private boolean ended;
   private boolean inline;
@@ -72,6 +78,7 @@ public final class PendingChunk {
     this.handle = handle;
     this.allocator = allocator;
     this.offset = offset;
+    this.fileStart = offset == 0 ? 0 : -1;
     this.memory = new ChunkReservation(context.budget());
     this.frameBytes = Math.max(1, FRAME_BYTES / handle.blockBytes()) * handle.blockBytes();
     this.limit = Math.min(chunkLimit(), frameBytes);
@@ -102,11 +109,7 @@ public final class PendingChunk {
   boolean tryStartExtent(long fileOffset, int count) {
     boolean fits = encrypted.isEmpty() && count <= limit - bufferedBytes;
     if (fits) {
-      extentMappings.add(
-          ExtentMappingInfo.newBuilder()
-              .setChunkOffset(bufferedBytes)
-              .setOffset(fileOffset)
-              .build());
+      startExtent(fileOffset);
     }
     return fits;
   }
@@ -114,6 +117,11 @@ public final class PendingChunk {
   /// Maps the next bytes to another file offset and lets the chunk grow. It must not be full.
   void startPackedExtent(long fileOffset) {
     packed = true;
+    startExtent(fileOffset);
+  }
+
+  private void startExtent(long fileOffset) {
+    fileStart = fileOffset == 0 ? length() : fileStart;
     extentMappings.add(
         ExtentMappingInfo.newBuilder().setChunkOffset(length()).setOffset(fileOffset).build());
   }
@@ -241,6 +249,10 @@ public final class PendingChunk {
                   multiBlock ? BlockCompressor.NONE : handle.compressor()));
     }
     EncryptedChunk chunk = encrypted.get();
+    int start = fileStart - chunk.length();
+    if (start >= 0 && start < count) {
+      contentKind = ContentKind.of(plain, from + start, count - start);
+    }
     boolean first = chunk.frames().isEmpty();
     if (upload.isEmpty()
         && !first
@@ -474,6 +486,7 @@ public final class PendingChunk {
         .setChunk(ChunkId.newBuilder().setHigh(target.chunk().high()).setLow(target.chunk().low()))
         .setLength(length())
         .setSalt(ByteString.copyFrom(encrypted.orElseThrow().salt().toBytes()))
+        .setContentKind(contentKind.number())
         .addAllMappings(extentMappings);
   }
 
