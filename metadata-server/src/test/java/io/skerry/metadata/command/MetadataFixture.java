@@ -44,6 +44,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -126,6 +127,10 @@ public final class MetadataFixture {
   public long tick() {
     now += 1_000_000;
     return now;
+  }
+
+  public void advance(Duration time) {
+    now += time.toNanos();
   }
 
   public long nowMillis() {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rules.version;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.stream.IntStream;
 final class VersionThinning {
   /// A lower count is too small to cover a period, and keeps the newest versions.
   static final int MIN_COUNT = 10;
+
+  /// Added to every age, so that the saves of the last seconds do not outweigh those of past days.
+  private static final double MIN_AGE_NANOS = Duration.ofHours(1).toNanos();
 
   private VersionThinning() {}
 
@@ -40,6 +44,6 @@ final class VersionThinning {
   /// Returns the period for which a version stands, relative to its age.
   private static double relativeGap(List<Long> nanos, int version, int older) {
     return (nanos.get(version) - nanos.get(older))
-        / Math.max(1.0, nanos.getFirst() - nanos.get(version));
+        / (MIN_AGE_NANOS + nanos.getFirst() - nanos.get(version));
   }
 }
