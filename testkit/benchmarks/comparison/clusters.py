@@ -73,7 +73,7 @@ class Skerry(Cluster):
         run("env", f"SKERRY_SERVER_OPTS={' '.join(SERVER_JVM)}", *self.launcher,
             "dev", "start", "--metadata=3", "--storage=3", "--worker=0")
         run(*self.launcher, "--as", "admin", "namespace", "set", "--force", "demo", "versions=disabled",
-            "trash=disabled")
+            "trash=disabled", "snapshots-daily=0")
         status = json.loads(run(*self.launcher, "dev", "status", "--json"))
         self.uri = f"skerry://{status['cluster']}/demo"
         self.ports = [node["address"].split(":")[1] for node in status["nodes"]]

@@ -81,7 +81,9 @@ class SnapshotManagementTest {
   @Test
   void leaderTakesScheduledSnapshotsAndTheirSpaceIsReclaimed() throws IOException {
     text("--as admin namespace create weekly --owner alice");
-    text("--as admin namespace set weekly versions=disabled trash=disabled");
+    text(
+        "--as admin namespace set weekly versions=disabled trash=disabled snapshots-daily=0"
+            + " --force");
     Files.write(cli.home().resolve("file"), Contents.of(1, 200 << 10));
     text("put file /weekly/file");
     text("--as admin namespace set weekly snapshots-weekly=2 history-bytes=100K");

@@ -158,8 +158,9 @@ public final class NamespaceSetting<T> {
           "trash",
           SettingType.duration().or("disabled", Duration.ZERO),
           DEFAULT_RETENTION,
-          "How long deleted files can be restored; also applies to files already in the trash."
-              + " They count toward the quota. For seven days, they give way only to their owner's writes.");
+          "How long deleted files can be restored; also applies to files already in the trash. They"
+              + " count toward the quota. For seven days, they give way only to their owner's"
+              + " writes.");
 
   /// The limit on the bytes of file data; 0 if unlimited.
   public static final NamespaceSetting<Long> QUOTA_BYTES =
@@ -214,8 +215,8 @@ public final class NamespaceSetting<T> {
           "versions",
           SettingType.count(0, VersionPolicy.MAX_COUNT).or("disabled", 0),
           100,
-          "Earlier versions to keep of each file, at most 1000. More are thinned by age. See: skerry"
-              + " version.");
+          "Earlier versions to keep of each file, at most 1000. More are thinned by age. See:"
+              + " skerry version.");
 
   /// How long replaced content is kept as a version; zero if unlimited.
   public static final NamespaceSetting<Duration> VERSIONS_MAX_AGE =

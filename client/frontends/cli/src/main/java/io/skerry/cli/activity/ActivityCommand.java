@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
     name = "activity",
     header = "Show who changed what, when and from which device.",
     description =
-        "Lists the latest changes in the directories that you may list, newest first, and then counts"
-            + " all changes of the period by user and device. Changes are kept for 30 days.",
+        "Lists the latest changes in the directories that you may list, newest first, and then"
+            + " counts all changes of the period by user and device. Changes are kept for 30 days.",
     footer = {
       "  skerry activity /data/team",
       "  skerry activity /data/team --user bob --since 2h",
