@@ -118,7 +118,8 @@ final class CopyTracker {
     }
   }
 
-  private static boolean isIn(Set<String> classes) {
+  /// Returns whether one of the classes is among the callers.
+  static boolean isIn(Set<String> classes) {
     return StackWalker.getInstance()
         .walk(
             frames -> frames.limit(MAX_FRAMES).anyMatch(it -> classes.contains(it.getClassName())));

@@ -532,13 +532,21 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     SpaceUsage.setQuota(cluster().connection(), toClusterPath(path), inodeQuota, spaceQuota);
   }
 
-  /// If `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, reads the file and returns an
-  /// HDFS-compatible checksum. Otherwise returns null.
+  /// Reads the file and returns the checksum that HDFS would, by `dfs.checksum.combine.mode`. In
+  /// the default mode, it returns null while DistCp [verifies a
+  /// copy][HdfsChecksums#isVerifyingCopy].
   @Override
   public @Nullable FileChecksum getFileChecksum(Path path, long length) throws IOException {
-    return CompositeChecksum.isEnabled(getConf())
-        ? CompositeChecksum.of(cluster().streams(), beginRead(OperationCounters.OPEN, path), length)
-        : null;
+    boolean composite = HdfsChecksums.isComposite(getConf());
+    if (!composite && HdfsChecksums.isVerifyingCopy()) {
+      return null;
+    }
+    String file = beginRead(OperationCounters.OPEN, path);
+    try (FSDataInputStream in = cluster().streams().open(file, ReadPolicy.SEQUENTIAL)) {
+      return composite
+          ? HdfsChecksums.composite(in, length)
+          : HdfsChecksums.ofBlocks(in, length, cluster().blockBytes());
+    }
   }
 
   @Override
@@ -735,6 +743,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return switch (capability.toLowerCase(Locale.ROOT)) {
       case CommonPathCapabilities.FS_ACLS,
           CommonPathCapabilities.FS_APPEND,
+          CommonPathCapabilities.FS_CHECKSUMS,
           CommonPathCapabilities.FS_CONCAT,
           CommonPathCapabilities.FS_PATHHANDLES,
           CommonPathCapabilities.FS_PERMISSIONS,

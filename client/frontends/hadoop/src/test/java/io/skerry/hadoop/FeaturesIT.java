@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -319,11 +318,26 @@ final class FeaturesIT {
   }
 
   @Test
-  void checksumsMatchHdfsWhenEnabled() throws IOException {
+  void distCpUpdatesAFileOfTheSameSizeAndAge() throws Exception {
+    Path from = write("from/changed", text("new")).getParent();
+    write("from/equal", text("same"));
+    Path changed = write("to/changed", text("old"));
+    long written = files.getFileStatus(write("to/equal", text("same"))).getModificationTime();
+
+    var options = new DistCpOptions.Builder(List.of(from), changed.getParent());
+    new DistCp(files.getConf(), options.withSyncFolder(true).build()).execute();
+
+    assertArrayEquals(text("new"), read(changed));
+    assertEquals(written, files.getFileStatus(new Path(DIR, "to/equal")).getModificationTime());
+  }
+
+  @Test
+  void checksumsMatchHdfs() throws IOException {
     byte[] content = new byte[1_500_000];
     new Random(5).nextBytes(content);
     Path file = write("summed", content);
-    assertNull(files.getFileChecksum(file));
+    FileChecksum small = files.getFileChecksum(write("small", text("bar\n")));
+    assertEquals("MD5-of-0MD5-of-512CRC32C:27c076e4987344253650d3335a5d08ce", small.toString());
 
     CrcComposer hdfs = CrcComposer.newCrcComposer(DataChecksum.Type.CRC32C, 512);
     for (int offset = 0; offset < content.length; offset += 512) {
