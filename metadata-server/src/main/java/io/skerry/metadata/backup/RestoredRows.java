@@ -127,11 +127,10 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
         ClusterIdentity.OrphanPolicy.RETAIN);
   }
 
-  /// Like users, devices and S3 keys return as they were. Access tokens are easy to replace, and a
-  /// share link that was revoked after the backup must not publish files again.
+  /// The secrets of access tokens derive from the MAC secret, which a restore replaces. The other
+  /// credentials return as they were, until the withdrawal log ends those that were revoked.
   private static boolean isLongLived(Row credential) {
-    CredentialKind kind = ((Credential) credential).kind();
-    return kind != CredentialKind.TOKEN && kind != CredentialKind.LINK;
+    return ((Credential) credential).kind() != CredentialKind.TOKEN;
   }
 
   private static Inode withShiftedVersion(Inode inode) {

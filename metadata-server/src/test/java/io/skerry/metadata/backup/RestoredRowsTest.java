@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.codec.SampleRows;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.backup.Backup;
@@ -22,6 +23,7 @@ import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.model.store.Pack;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +119,14 @@ class RestoredRowsTest {
     Pack pack = new Pack(ChunkId.of(1, 1, 1), 1, 1, Pack.State.STORED, Pack.Content.NONE, 0, 0);
     assertEquals(Optional.of(pack), transformer.transform(pack));
     assertEquals(Optional.empty(), transformer.transform(pack.withState(Pack.State.UPLOADING, 0)));
+  }
+
+  @Test
+  void shareLinksReturnButAccessTokensDoNot() {
+    List<CredentialKind> kinds =
+        restored(Credential.class).stream().map(row -> ((Credential) row).kind()).toList();
+    assertTrue(kinds.contains(CredentialKind.LINK));
+    assertFalse(kinds.contains(CredentialKind.TOKEN));
   }
 
   @Test
