@@ -12,6 +12,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +23,9 @@ import java.util.Optional;
 /// @param limit maximum number of events to return
 public record FollowFeed(Caller caller, int namespace, InodeId root, long after, int limit) {
   public static final int MAX_LIMIT = 4_096;
+
+  /// A reader can relate its position to a backup that is up to this many leader changes older.
+  private static final int MAX_TIMELINES = 128;
 
   /// Number of batches read per scan.
   private static final int PAGE = 16;
@@ -67,6 +71,14 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
             .get(FeedTimeline.key(namespace, timeline))
             .filter(it -> sequence <= it.last())
             .isPresent();
+  }
+
+  /// Returns the latest timelines that have ended, newest first.
+  public static List<FeedTimeline> formerTimelines(StateReader state, int namespace) {
+    return state.scanAll(FeedTimeline.of(namespace)).stream()
+        .sorted(Comparator.comparingLong(FeedTimeline::last).reversed())
+        .limit(MAX_TIMELINES)
+        .toList();
   }
 
   /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if

@@ -47,6 +47,9 @@ class BackupGuideTest {
       && head -c 100000 /dev/urandom >small && head -c 3000000 /dev/urandom >large && cd -
       as alice 'skerry sync team /data/team && skerry chmod go= /data/team/private'
       skerry snapshot create data monday
+      as alice 'cd team; echo old | tee plan draft >obsolete; skerry sync . /data/team'
+      as alice 'skerry sync --device tablet tablet /data/team'
+      skerry share link /data/team/plan && skerry share link /data/team/draft
       as alice 'rm team/small; head -c 2M /dev/urandom >team/large; skerry sync team /data/team'
       inventory before && cmp before/oldest before/monday/large
       mkdir usb && skerry store add usb file:$PWD/usb && skerry backup create --store usb
@@ -63,6 +66,10 @@ class BackupGuideTest {
       as alice 'echo later | tee team/later >team/withheld; skerry sync team /data/team'
       as alice 'skerry chmod go= /data/team/withheld /data/team/note; echo secret >team/note'
       as alice 'skerry sync team /data/team'
+      as alice 'cd team; echo edited >plan; mv draft final; rm obsolete'
+      as alice 'skerry sync team /data/team && skerry sync tablet /data/team'
+      as alice 'mkdir new && echo created >new/file && skerry sync new /data/team/new'
+      skerry share links /data/team >links && skerry share revoke $(awk '/final/ {print $1}' links)
       skerry user delete cy --yes && as alice 'skerry ls /data/team'
       kill -9 $!; wait $!; rm -r skerry-data
       """;
@@ -76,8 +83,12 @@ class BackupGuideTest {
       as bob 'skerry rm /data/team/note'        # fails with "Permission denied"
       as alice 'skerry sync team /data/team && skerry cat /data/team/later' # prints "later"
       as bob 'skerry cat /data/team/withheld'   # fails with "Permission denied"
-      as alice 'cd team; ls note.conflict-*' >copy
-      as bob "skerry cat /data/team/$(cat copy)" # fails with "Permission denied"
+      as bob 'skerry cat /data/team/note'       # fails with "Permission denied"
+      as alice 'skerry sync tablet /data/team && diff -r -x .skerry-sync team tablet'
+      as alice 'echo $(ls tablet)'   # prints "final large later note plan private withheld"
+      as bob 'skerry cat /data/team/plan'       # prints "edited"
+      as alice 'skerry sync new /data/team/new && skerry cat /data/team/new/file' # prints "created"
+      skerry share links /data/team | diff -w - <(grep -v final links)
       skerry backup finalize-restore            # fails with "backup 1 in store usb"
       """;
 

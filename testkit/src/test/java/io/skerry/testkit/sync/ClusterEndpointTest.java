@@ -187,7 +187,9 @@ class ClusterEndpointTest extends EndpointContract {
 
   @Test
   void cursorBeyondTheFeedMeansRollback() throws IOException {
-    assertTrue(endpoint.position(endpoint.position("").orElseThrow() + "000000").isEmpty());
+    String cursor = endpoint.position("").orElseThrow().split(",", -1)[0];
+    assertTrue(endpoint.position(cursor).isPresent(), "release 0.1.0 stored only the cursor");
+    assertTrue(endpoint.position(cursor + "000000").isEmpty());
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The ordered changes to a directory tree or a file, opened by [FileSystem#watch(String)]. Each
 /// event is delivered exactly once, even across server failures. Only one thread may read at a
@@ -24,6 +25,14 @@ public interface ChangeFeed extends Closeable {
   /// @param namespace the namespace ID
   record Root(String cluster, long incarnation, int namespace, long inode) {}
 
+  /// The last position that the feed's history shares with the history of a bookmark.
+  ///
+  /// @param id the same for all bookmarks that diverge at this position; not negative
+  /// @param sequence the last event that both histories have
+  /// @param bookmark this position in the feed's history
+  /// @param lostEvents whether the other history had further events before its bookmark
+  record Divergence(long id, long sequence, String bookmark, boolean lostEvents) {}
+
   /// Returns what the path referred to when the feed was opened, according to the leader.
   Root root();
 
@@ -39,6 +48,20 @@ public interface ChangeFeed extends Closeable {
   ///
   /// @throws SkerryException INVALID_ARGUMENT if the cursor is malformed
   boolean includes(String cursor) throws SkerryException;
+
+  /// Returns the [#cursor] together with its lineage, which [#divergence] needs. A *bookmark* has
+  /// at most 5,000 characters, and is valid wherever a cursor is.
+  ///
+  /// @param earlier a previous bookmark, which usually saves a request; may be empty
+  /// @throws SkerryException INVALID_ARGUMENT if `earlier` is malformed
+  String bookmark(String earlier) throws SkerryException;
+
+  /// Returns up to where the cluster has the changes before a bookmark, also after a restore or a
+  /// rollback of its disks. It is empty for another namespace, and if the histories diverged more
+  /// than 128 leader changes ago. The caller must check that the cluster is the same.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if the bookmark is malformed
+  Optional<Divergence> divergence(String bookmark) throws SkerryException;
 
   /// Continues at a cursor. Sends no request. To read all changes up to now, open a feed, note its
   /// [#sequence], seek back, and call [#next] with a zero timeout until that is reached again.

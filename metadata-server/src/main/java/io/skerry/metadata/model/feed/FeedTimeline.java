@@ -3,6 +3,7 @@ package io.skerry.metadata.model.feed;
 import io.skerry.metadata.model.KeyBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 
 /// The end of a run of change feed events that one server process produced. Like a PostgreSQL
@@ -13,6 +14,10 @@ import io.skerry.metadata.model.Table;
 public record FeedTimeline(int namespace, long id, long last) implements Row {
   public static RowKey<FeedTimeline> key(int namespace, long id) {
     return new KeyBytes().int32(namespace).int64(id).key(Table.FEED_TIMELINE);
+  }
+
+  public static RowRange<FeedTimeline> of(int namespace) {
+    return new KeyBytes().int32(namespace).range(Table.FEED_TIMELINE);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
@@ -55,7 +56,7 @@ public final class FeedHandlers implements BindableService {
   }
 
   /// The watched inode and the event number after which to read.
-  private record Start(InodeId root, long after, boolean rolledBack) {}
+  private record Start(InodeId root, long after, boolean rolledBack, List<FeedTimeline> former) {}
 
   @Override
   public ServerServiceDefinition bindService() {
@@ -145,7 +146,8 @@ public final class FeedHandlers implements BindableService {
               request.hasCursor()
                   ? after(view, request.getCursor(), namespace)
                   : FeedRetention.Bounds.of(view, namespace).last(),
-              request.hasEarlier() && !includes(view, request.getEarlier(), namespace));
+              request.hasEarlier() && !includes(view, request.getEarlier(), namespace),
+              request.getListTimelines() ? FollowFeed.formerTimelines(view, namespace) : List.of());
         });
   }
 
@@ -199,12 +201,7 @@ public final class FeedHandlers implements BindableService {
         WatchReply.newBuilder()
             .setRoot(start.root().value())
             .setRolledBack(start.rolledBack())
-            .setCursor(
-                ChangeFeedCursor.newBuilder()
-                    .setIncarnation(incarnation())
-                    .setNamespace(location.namespace().id())
-                    .setTimeline(page.timeline())
-                    .setSequence(page.last()))
+            .setCursor(cursor(location.namespace().id(), page.timeline(), page.last()))
             .setLag(page.lag())
             .setCluster(
                 resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping).cluster())
@@ -213,7 +210,19 @@ public final class FeedHandlers implements BindableService {
             .addAllGroups(caller.groups())
             .setIncomplete(page.incomplete());
     page.events().forEach(visible -> reply.addEvents(event(visible)));
+    start
+        .former()
+        .forEach(it -> reply.addFormerTimelines(cursor(it.namespace(), it.id(), it.last())));
     return reply.build();
+  }
+
+  private ChangeFeedCursor cursor(int namespace, long timeline, long sequence) {
+    return ChangeFeedCursor.newBuilder()
+        .setIncarnation(incarnation())
+        .setNamespace(namespace)
+        .setTimeline(timeline)
+        .setSequence(sequence)
+        .build();
   }
 
   static FeedEvent event(FollowFeed.VisibleEvent visible) {

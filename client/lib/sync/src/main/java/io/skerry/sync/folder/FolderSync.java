@@ -307,7 +307,9 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     boolean firstUse = binding.isEmpty() && !createdFolder;
     if (!cluster().exists()) {
       if (binding.isPresent()) {
-        throw vanished();
+        if (!(uploads && cluster().recreateLostRoot(pair.remotePosition()))) {
+          throw vanished();
+        }
       } else if (settings.direction() == Direction.DOWN) {
         throw new NoSuchFileException(settings.path());
       } else if (writable) {
@@ -386,7 +388,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       if (binding.isEmpty() || cluster().exists()) {
         throw e;
       }
-      reconnect(); // Fails unless a failover has lost the directory.
+      reconnect(); // Fails unless a failover or a restore has lost the directory.
       return call.run();
     }
   }

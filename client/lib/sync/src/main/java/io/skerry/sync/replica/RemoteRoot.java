@@ -49,14 +49,19 @@ record RemoteRoot(
   }
 
   /// Creates the directory and binds the store to the cluster on first contact; later checks the
-  /// binding, which follows handovers.
-  void bindCluster(RecordStore store) throws IOException {
+  /// binding, which follows handovers and restores.
+  ///
+  /// @param position returns the last position of the endpoint
+  void bindCluster(RecordStore store, RecordStore.Call<String> position) throws IOException {
     String id = clusterId.call();
     if (store.get(CLUSTER).isEmpty()) {
       create.run();
     }
     String bound = store.getOrCreate(CLUSTER, id);
     if (bound.equals(id)) {
+      if (endpoint instanceof ClusterEndpoint cluster && !cluster.exists()) {
+        cluster.recreateLostRoot(position.call()); // Otherwise the pass reports the directory.
+      }
       return;
     }
     if (!(endpoint instanceof ClusterEndpoint cluster && cluster.follow(bound, id, true))) {

@@ -86,9 +86,9 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   /// Runs an operation that contacts the cluster.
   SyncReport pass(PairCall<SyncReport> operation) throws IOException {
     if (!bound) {
-      remote.bindCluster(store);
+      remote.bindCluster(store, () -> withPair(SyncPair::remotePosition));
     }
-    bound = false; // A pass may fail because a failover has lost the directory.
+    bound = false; // A pass may fail because a failover or a restore has lost the directory.
     SyncReport report = withPair(operation);
     bound = true;
     renewCertificate();

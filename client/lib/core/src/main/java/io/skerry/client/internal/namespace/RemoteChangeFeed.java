@@ -5,6 +5,7 @@ import io.skerry.client.ChangeFeed;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.namespace.Bookmark.Cursor;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.ChangeFeedCursor;
 import io.skerry.proto.rpc.FeedEvent;
@@ -12,14 +13,11 @@ import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.WatchReply;
 import io.skerry.proto.rpc.WatchRequest;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Polls the change feed of a namespace. The server keeps no state per reader: each request carries
@@ -44,7 +42,10 @@ public final class RemoteChangeFeed implements ChangeFeed {
     this.calls = calls;
     this.path = path;
     Page first =
-        locate(cursor.isPresent() ? Optional.of(Cursor.parse(cursor.get())) : Optional.empty());
+        locate(
+            cursor.isPresent()
+                ? Optional.of(Bookmark.parse(cursor.get()).cursor())
+                : Optional.empty());
     this.root = first.root();
     this.user = first.user();
     this.cursor = first.cursor();
@@ -121,7 +122,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
 
   @Override
   public boolean includes(String text) throws SkerryException {
-    Cursor earlier = Cursor.parse(text);
+    Cursor earlier = Bookmark.parse(text).cursor();
     Cursor current = cursor;
     if (earlier.incarnation() != current.incarnation()
         || earlier.namespace() != current.namespace()) {
@@ -136,8 +137,34 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   @Override
+  public String bookmark(String earlier) throws SkerryException {
+    Cursor current = cursor;
+    List<Cursor> known = earlier.isEmpty() ? List.of() : Bookmark.parse(earlier).ends();
+    boolean continues = known.size() > 1 && known.get(0).at(current.sequence()).equals(current);
+    return Bookmark.of(current, continues ? known : latest().ends()).text();
+  }
+
+  @Override
+  public Optional<Divergence> divergence(String bookmark) throws SkerryException {
+    Bookmark other = Bookmark.parse(bookmark);
+    return latest().divergence(other);
+  }
+
+  private Bookmark latest() throws SkerryException {
+    WatchReply reply =
+        send(
+            WatchRequest.newBuilder()
+                .setFile(path.reference(LinkPolicy.FOLLOW))
+                .setListTimelines(true)
+                .build());
+    return Bookmark.of(
+        fromProto(reply.getCursor()),
+        reply.getFormerTimelinesList().stream().map(RemoteChangeFeed::fromProto).toList());
+  }
+
+  @Override
   public void seek(String text) throws SkerryException {
-    cursor = Cursor.parse(text);
+    cursor = Bookmark.parse(text).cursor();
   }
 
   @Override
@@ -160,40 +187,6 @@ public final class RemoteChangeFeed implements ChangeFeed {
     closed = true;
     if (reader != null) {
       reader.interrupt();
-    }
-  }
-
-  /// The position after the event with this sequence number.
-  private record Cursor(long incarnation, int namespace, long timeline, long sequence) {
-    private static final Pattern TEXT =
-        Pattern.compile("([0-9a-f]{1,12})-(\\d{1,9})-([0-9a-f]{1,12})-(\\d{1,18})");
-
-    /// Parses the output of [#text].
-    static Cursor parse(String text) throws SkerryException {
-      Matcher parts = TEXT.matcher(text);
-      if (!parts.matches()) {
-        throw new SkerryException(
-            ErrorCode.INVALID_ARGUMENT, "", "\"" + text + "\" is not a valid change feed cursor");
-      }
-      return new Cursor(
-          Long.parseLong(parts.group(1), 16),
-          Integer.parseInt(parts.group(2)),
-          Long.parseLong(parts.group(3), 16),
-          Long.parseLong(parts.group(4)));
-    }
-
-    String text() {
-      return Long.toHexString(incarnation)
-          + '-'
-          + namespace
-          + '-'
-          + Long.toHexString(timeline)
-          + '-'
-          + sequence;
-    }
-
-    private Cursor at(long other) {
-      return new Cursor(incarnation, namespace, timeline, other);
     }
   }
 
@@ -258,14 +251,13 @@ public final class RemoteChangeFeed implements ChangeFeed {
         .build();
   }
 
+  private static Cursor fromProto(ChangeFeedCursor cursor) {
+    return new Cursor(
+        cursor.getIncarnation(), cursor.getNamespace(), cursor.getTimeline(), cursor.getSequence());
+  }
+
   private Page page(WatchReply reply) {
-    ChangeFeedCursor position = reply.getCursor();
-    Cursor cursor =
-        new Cursor(
-            position.getIncarnation(),
-            position.getNamespace(),
-            position.getTimeline(),
-            position.getSequence());
+    Cursor cursor = fromProto(reply.getCursor());
     List<ChangeEvent> events = new ArrayList<>(reply.getEventsCount());
     reply.getEventsList().forEach(event -> events.add(event(path.toString(), event, cursor)));
     return new Page(

@@ -58,6 +58,7 @@ public final class ClusterEndpoint implements Endpoint {
   private final String root;
   private final boolean exact;
   private final MergeInputs mergeInputs;
+  private final ClusterRollbacks rollbacks;
   private final ClusterHandovers handovers;
   private final Observations seen = new Observations();
   private final List<Thread> watchers = new CopyOnWriteArrayList<>();
@@ -95,7 +96,8 @@ public final class ClusterEndpoint implements Endpoint {
     this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
-    this.handovers = new ClusterHandovers(client, root, this::tree);
+    this.rollbacks = new ClusterRollbacks(files, root);
+    this.handovers = new ClusterHandovers(client, root, this::tree, rollbacks);
   }
 
   /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
@@ -124,12 +126,19 @@ public final class ClusterEndpoint implements Endpoint {
     return this;
   }
 
-  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist. It
-  /// asks about the closest existing directory, because the user may have no access to those above.
+  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist.
   public String clusterId() throws IOException {
+    try (ChangeFeed feed = watchClosestDirectory()) {
+      return feed.root().cluster();
+    }
+  }
+
+  /// Watches the root or else its closest ancestor, because the user may have no access to those
+  /// above.
+  private ChangeFeed watchClosestDirectory() throws IOException {
     for (String at = root; ; at = at.substring(0, at.lastIndexOf('/'))) {
-      try (ChangeFeed feed = files.watch(at)) {
-        return feed.root().cluster();
+      try {
+        return files.watch(at);
       } catch (SkerryException e) {
         if (!ClusterErrors.isMissing(e) || at.lastIndexOf('/') <= 0) {
           throw ClusterErrors.ofRoot(e);
@@ -156,6 +165,20 @@ public final class ClusterEndpoint implements Endpoint {
       createRoot(Modes.OWNER, /* isPrivate= */ true);
     }
     return moved.isPresent();
+  }
+
+  /// Creates a missing root again, for the user only, if a restore or a rollback has lost it.
+  ///
+  /// @param position the last result of [#position]
+  /// @return whether it did
+  public boolean recreateLostRoot(String position) throws IOException {
+    try (ChangeFeed feed = watchClosestDirectory()) {
+      if (!rollbacks.hasLostRoot(feed, position)) {
+        return false;
+      }
+    }
+    createRoot(Modes.OWNER, /* isPrivate= */ true);
+    return true;
   }
 
   @Override
@@ -279,16 +302,16 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public Optional<String> position(String earlier) throws IOException {
     try (ChangeFeed feed = files.watch(root)) {
-      String prefix = feed.root().cluster() + ';';
+      Optional<String> bookmark = ClusterRollbacks.bookmark(feed, earlier);
       boolean valid =
           earlier.isEmpty()
               ? lastClusterId().stream().allMatch(feed.root().cluster()::equals)
-              : earlier.startsWith(prefix) && feed.includes(earlier.substring(prefix.length()));
+              : bookmark.isPresent() && feed.includes(bookmark.get());
       if (!valid) {
         return Optional.empty();
       }
       handovers.advance(feed.sequence());
-      return Optional.of(prefix + feed.cursor());
+      return Optional.of(ClusterRollbacks.position(feed, feed.bookmark(bookmark.orElse(""))));
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
@@ -314,7 +337,7 @@ public final class ClusterEndpoint implements Endpoint {
     }
   }
 
-  private static IOException interrupted() {
+  static IOException interrupted() {
     Thread.currentThread().interrupt();
     return new InterruptedIOException("interrupted");
   }

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Follows a directory tree through the handovers of its namespace (ADR 0053). Thread-safe.
+/// Follows a directory tree through the handovers of its namespace (ADR 0053), and leaves rollbacks
+/// to [ClusterRollbacks]. Thread-safe.
 final class ClusterHandovers implements Relocatable {
   private static final String ANNOTATION = "user.skerry.recovered";
 
@@ -29,6 +30,7 @@ final class ClusterHandovers implements Relocatable {
   private final String root;
   private final String namespace;
   private final Binding binding;
+  private final ClusterRollbacks rollbacks;
   private volatile long sequence;
   private volatile Optional<NamespaceSite> site = Optional.empty();
 
@@ -37,7 +39,8 @@ final class ClusterHandovers implements Relocatable {
     ClusterTree tree() throws IOException;
   }
 
-  ClusterHandovers(Skerry client, String root, Binding binding) {
+  ClusterHandovers(Skerry client, String root, Binding binding, ClusterRollbacks rollbacks) {
+    this.rollbacks = rollbacks;
     this.client = client;
     this.files = client.files();
     this.root = root;
@@ -70,7 +73,11 @@ final class ClusterHandovers implements Relocatable {
   }
 
   @Override
-  public Optional<Relocation> relocation(String earlier, String current) throws IOException {
+  public Optional<Relocation> relocation(String earlier, String current, String position)
+      throws IOException {
+    if (FeedHints.cluster(earlier).equals(FeedHints.cluster(current))) {
+      return rollbacks.relocation(earlier, current, position);
+    }
     return relocation(
         FeedHints.cluster(earlier),
         Optional.of(FeedHints.incarnation(earlier)),
@@ -172,9 +179,13 @@ final class ClusterHandovers implements Relocatable {
   }
 
   @Override
-  public Optional<Entry> statSnapshot(String snapshot, String path) throws IOException {
+  public Optional<Entry> statSnapshot(Relocation relocation, String path) throws IOException {
+    String snapshot = relocation.snapshot();
     if (snapshot.isEmpty()) {
       return Optional.empty();
+    }
+    if (relocation.isRollback()) {
+      return rollbacks.statUnchanged(binding.tree(), snapshot, path);
     }
     boolean exists = false;
     try {

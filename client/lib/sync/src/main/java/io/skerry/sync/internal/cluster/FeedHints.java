@@ -10,6 +10,7 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Turns the change feed into hints. A cursor consists of the identity of the root, the user's IDs,
 /// and the feed's cursor.
@@ -46,6 +47,11 @@ final class FeedHints {
     return identity.split("/", -1)[1];
   }
 
+  /// Returns the inode of the root in a result of [#identity].
+  static String inode(String identity) {
+    return identity.split("/", -1)[3];
+  }
+
   private static String user(PosixUser user) {
     return user.uid() + ":" + user.gid() + ":" + user.groups();
   }
@@ -60,18 +66,23 @@ final class FeedHints {
       return new Endpoint.Hints(EVERYTHING, latest);
     }
     feed.seek(cursor.substring(prefix.length()));
-    Set<String> paths = collect(feed, root, end);
+    Set<String> paths = collect(feed, root, end, event -> true);
     return new Endpoint.Hints(paths, feed.sequence() > end ? prefix + feed.cursor() : latest);
   }
 
-  private static Set<String> collect(ChangeFeed feed, String root, long end)
+  /// Reads a feed up to a sequence, and returns the subtrees that the selected events affect. It
+  /// returns the root if events are missing.
+  static Set<String> collect(
+      ChangeFeed feed, String root, long end, Predicate<ChangeEvent> selected)
       throws SkerryException, InterruptedException {
     Set<String> paths = new HashSet<>();
     try {
       while (feed.sequence() < end) {
         for (ChangeEvent event : feed.next(Duration.ZERO)) {
-          add(paths, root, event.path());
-          event.from().ifPresent(origin -> add(paths, root, origin.path()));
+          if (selected.test(event)) {
+            add(paths, root, event.path());
+            event.from().ifPresent(origin -> add(paths, root, origin.path()));
+          }
         }
         if (paths.size() > MAX_PATHS || paths.contains("") || !feed.isComplete()) {
           return EVERYTHING;

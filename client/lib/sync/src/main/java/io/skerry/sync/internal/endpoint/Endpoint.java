@@ -94,6 +94,12 @@ public interface Endpoint extends Closeable {
     return false;
   }
 
+  /// Returns those of the paths that belong to a database or a disk image that is open for writing,
+  /// even if no file has the name at present.
+  default Set<String> inOpenDatabases(Collection<String> paths) {
+    return Set.of();
+  }
+
   /// Returns an entry below the root; ABSENT also if an ancestor is missing or not a directory.
   Entry stat(String path) throws IOException;
 

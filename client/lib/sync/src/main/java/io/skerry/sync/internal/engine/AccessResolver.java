@@ -166,7 +166,10 @@ final class AccessResolver {
   private Optional<Permissions.Model> model(String path, Step step) throws IOException {
     Item item = item(path);
     Entry remote = item.on(Side.REMOTE);
-    if (remote.type() != step.source().type() || item.base().local().type() != remote.type()) {
+    boolean agreed = item.base().local().type() == remote.type();
+    // A conflict copy takes over the ACL of its original even if that has lost its base.
+    boolean restricts = remote.attributes().hasAcl() && !path.equals(step.path());
+    if (remote.type() != step.source().type() || !(agreed || restricts)) {
       return Optional.empty();
     }
     // This round may have changed the mode.
@@ -175,7 +178,7 @@ final class AccessResolver {
     return Optional.of(
         new Permissions.Model(
             all.withMode(remote.attributes().mode() | special),
-            item.base().local().attributes().mode()));
+            agreed ? item.base().local().attributes().mode() : remote.attributes().mode() & 0777));
   }
 
   private Item item(String path) throws IOException {

@@ -47,7 +47,8 @@ final class Destinations {
   private long textBytes;
   private boolean indexed;
 
-  /// @param suspect selects the files that count as similar to all others if they cannot be read
+  /// @param suspect selects the files that count as similar if an unreadable file prevents the
+  ///   comparison
   Destinations(
       PairContext pair,
       ContentHasher reader,
@@ -131,7 +132,16 @@ final class Destinations {
         .flatMap(segment -> Optional.ofNullable(byChunk.get(segment.object())).stream())
         .findFirst()
         .ifPresent(found::add);
-    List<String> lines = lines(content.text().isPresent() ? content.text().get() : readOther(from));
+    Optional<byte[]> text = content.text().isPresent() ? content.text() : readOther(from);
+    if (text.isEmpty()) {
+      byLine.values().stream()
+          .filter(suspect)
+          .distinct()
+          .limit(MoveGuard.MAX_DESTINATIONS)
+          .forEach(found::add);
+      return found;
+    }
+    List<String> lines = lines(text.get());
     List<Item> sharing =
         lines.stream().flatMap(line -> Optional.ofNullable(byLine.get(line)).stream()).toList();
     if (2 * sharing.size() >= lines.size()) {
@@ -140,17 +150,19 @@ final class Destinations {
     return found;
   }
 
-  /// Reads the version that the other side still has, if it is worth comparing.
-  private byte[] readOther(Item item) throws IOException {
+  /// Reads the version that the other side still has, or no bytes if it is not worth comparing.
+  /// Returns empty if it is unreadable.
+  private Optional<byte[]> readOther(Item item) throws IOException {
     Entry entry = item.on(side.other());
     try {
       if (!byLine.isEmpty() && entry.isFile() && isWithinBudget(entry)) {
-        return ContentHasher.readAll(pair.on(side.other()), item.path(), entry);
+        return Optional.of(ContentHasher.readAll(pair.on(side.other()), item.path(), entry));
       }
+      return Optional.of(new byte[0]);
     } catch (IOException e) {
       pair.describe(item.path(), e);
+      return Optional.empty();
     }
-    return new byte[0];
   }
 
   private boolean isWithinBudget(Entry file) {

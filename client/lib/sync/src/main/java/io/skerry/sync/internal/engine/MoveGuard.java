@@ -72,7 +72,7 @@ final class MoveGuard {
       Item seen = item.on(source).isPresent() ? item : scan.listed().find(item.path()).orElse(item);
       Entry entry = seen.on(source);
 
-      boolean unknown = entry.type() == Entry.Type.UNKNOWN;
+      boolean unknown = entry.type() == Entry.Type.UNKNOWN || mayHaveLostChange(seen);
       boolean unrelated = entry.isDirectory() && seen.isUnrelatedToBase(source);
       if (unknown
           || unrelated
@@ -93,6 +93,14 @@ final class MoveGuard {
   ///
   /// @param hashed the same as `listed` with digests; files that could not be hashed are UNKNOWN
   record Scan(ItemTree listed, ItemTree hashed) {}
+
+  /// Returns whether an entry equals its base only because the target is unreadable, so that
+  /// [Rebinder] could not tell whether the target has lost it.
+  private boolean mayHaveLostChange(Item item) {
+    return target == Side.REMOTE
+        && item.base().remote().isUnbound()
+        && item.on(target).type() == Entry.Type.UNKNOWN;
+  }
 
   private boolean isEmpty(Item directory) throws IOException {
     try {

@@ -55,6 +55,7 @@ final class Pass {
   private final DeletionGuard guard;
   private final ExposureGuard exposure;
   private final Rebinder rebinder;
+  private final RewrittenFiles rewritten;
   private final Set<String> rejectedMoves = new HashSet<>();
   private final NavigableSet<String> deferred = new TreeSet<>();
   private final int newEntriesPerRound;
@@ -119,6 +120,7 @@ final class Pass {
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
     rebinder = new Rebinder(pair, tracker, reader, restrictions);
+    rewritten = new RewrittenFiles(pair, tracker);
   }
 
   /// @param dirty subtrees to scan on both sides
@@ -142,6 +144,7 @@ final class Pass {
     exposure.finish(report.problems());
     if (mode != Mode.DRY_RUN) {
       rebinder.finish();
+      rewritten.finish();
     }
     return mode == Mode.UNATTENDED
         ? report.withProblems(holds.queueNew(report.problems()))
@@ -240,26 +243,18 @@ final class Pass {
 
   private void runRound(Set<String> scope, Set<Side> whole) throws IOException {
     ItemTree listed = applyMoves(scanRound(scope, whole));
-    ItemTree hashed = derivations.followContent(reader.withDigests(listed));
+    DatabaseGuard databases = new DatabaseGuard(pair, listed);
+    ItemTree hashed = derivations.followContent(reader.withDigests(databases.withhold()));
+    if (mode != Mode.DRY_RUN) {
+      hashed = rewritten.mark(hashed, beforeChanges);
+    }
     IgnoredRemnants remnants =
         new IgnoredRemnants(
             pair, tracker, exposure.withhold(CopiedRoot.verify(hashed)), exposure.remnantRules());
     ItemTree tree = remnants.tree();
     Planner.Plan plan = plan(tree);
-    Set<String> manual = new HashSet<>();
-    for (Problem problem : plan.problems()) {
-      tracker.problem(problem);
-      if (problem.kind() == Problem.Kind.CONFLICT) {
-        manual.add(problem.path());
-        tracker.conflict(new Conflict(problem.path(), Optional.empty(), false));
-      }
-    }
-    for (Item item : tree.all()) {
-      reportSkipped(item);
-      if (mode != Mode.DRY_RUN && manual.contains(item.path())) {
-        conflicts.leaveToUser(item);
-      }
-    }
+    reportProblems(plan, tree);
+    databases.problems().forEach(tracker::problem);
     Map<Side, MoveGuard> moves = new EnumMap<>(Side.class);
     if (MoveGuard.hasDepartures(listed)) {
       for (Side side : Side.values()) {
@@ -286,6 +281,23 @@ final class Pass {
       MoveGuard.forgetCompleted(pair.state(), tracker);
     }
     reader.clearCache();
+  }
+
+  private void reportProblems(Planner.Plan plan, ItemTree tree) throws IOException {
+    Set<String> manual = new HashSet<>();
+    for (Problem problem : plan.problems()) {
+      tracker.problem(problem);
+      if (problem.kind() == Problem.Kind.CONFLICT) {
+        manual.add(problem.path());
+        tracker.conflict(new Conflict(problem.path(), Optional.empty(), false));
+      }
+    }
+    for (Item item : tree.all()) {
+      reportSkipped(item);
+      if (mode != Mode.DRY_RUN && manual.contains(item.path())) {
+        conflicts.leaveToUser(item);
+      }
+    }
   }
 
   /// A rename that must be repeated as copies and deletions is not a mass deletion.

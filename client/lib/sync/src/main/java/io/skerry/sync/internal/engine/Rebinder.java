@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Corrects the base after the remote side has moved to a mirror, so that the ordinary planner does
-/// the rest.
+/// Corrects the base after the remote side has moved to a mirror or was rolled back, so that the
+/// ordinary planner does the rest. A rollback counts as a failover here, and the restored cluster
+/// as the new primary.
 ///
 /// An [unbound][Entry#unbound] entry takes the ID and stamp of the entry that resembles it. If a
 /// failover has lost a change, the base returns to the version that the new primary has, which
@@ -104,7 +105,7 @@ final class Rebinder {
     arrived.clear();
     if (!announced && !missing.isEmpty()) {
       tracker.notice(
-          "the failover lost changes to "
+          "the cluster has lost changes to "
               + missing.size()
               + " of the paths; they count as local changes again");
     }
@@ -146,7 +147,7 @@ final class Rebinder {
     }
     try {
       if (change != null && isExposed(item, change.held().remote(), remote)) {
-        tracker.notice(item.path() + ": the failover lost its restricted ACL; set it again");
+        tracker.notice(item.path() + ": the cluster has lost its restricted ACL; set it again");
       }
       Entry found = withDigest(item, change == null ? List.of(item.base()) : change.versions());
       Entries base =
@@ -298,10 +299,7 @@ final class Rebinder {
   /// Without the snapshot, returns the last version that is known to be no newer.
   private Entry atRecoveryPoint(LostChange change) throws IOException {
     Optional<Entry> stored =
-        pair.remote()
-            .relocatable()
-            .orElseThrow()
-            .statSnapshot(change.failover().snapshot(), change.path());
+        pair.remote().relocatable().orElseThrow().statSnapshot(change.failover(), change.path());
     return stored.orElseGet(() ->
         change.ancestors().stream()
             .filter(Ancestor::old)

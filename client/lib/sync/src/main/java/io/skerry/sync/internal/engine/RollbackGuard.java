@@ -32,9 +32,14 @@ final class RollbackGuard {
     this.state = state;
   }
 
-  /// Drops the position of a side whose history has restarted.
-  static void forget(SyncState state, Side side) throws IOException {
-    state.removeProperty(GROUP, side.name());
+  /// Returns the stored position of a side; empty if it has none.
+  static String position(SyncState state, Side side) throws IOException {
+    return state.properties(GROUP).getOrDefault(side.name(), "");
+  }
+
+  /// Replaces the position of a side whose history has restarted.
+  static void restart(SyncState state, Side side, String position) throws IOException {
+    state.setProperty(GROUP, side.name(), position);
   }
 
   boolean isRolledBack() throws IOException {
@@ -60,6 +65,6 @@ final class RollbackGuard {
   }
 
   private String stored() throws IOException {
-    return state.properties(GROUP).getOrDefault(side.name(), "");
+    return position(state, side);
   }
 }

@@ -129,7 +129,7 @@ public final class SyncPair implements SyncLoop.Target {
     try (SyncState empty = SyncState.inMemory()) {
       checkReplacement(roots);
       String known = state.properties(GROUP).getOrDefault(ROOTS, "");
-      boolean usable = (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
+      boolean usable = isBaseUsable(roots);
       if (!usable) {
         olderCopy(known, roots).store(empty);
       }
@@ -193,6 +193,11 @@ public final class SyncPair implements SyncLoop.Target {
   /// @throws IllegalArgumentException unless the path identifies exactly one conflict
   public synchronized void resolve(String path, Conflict.Choice choice) throws IOException {
     dirty.addAll(new ConflictRegistry(pair).resolve(path, choice));
+  }
+
+  /// Returns the last [position][Endpoint#position] of the remote side; empty if there is none.
+  public String remotePosition() throws IOException {
+    return RollbackGuard.position(state, Side.REMOTE);
   }
 
   /// Makes the next pass treat the local side as a copy, because an older state was restored in it.
@@ -259,16 +264,17 @@ public final class SyncPair implements SyncLoop.Target {
   private Optional<Relocation> relocation(String roots) throws IOException {
     String known = state.properties(GROUP).get(ROOTS);
     Optional<Relocatable> remote = pair.remote().relocatable();
-    return known == null || known.equals(roots) || remote.isEmpty()
+    return known == null || remote.isEmpty()
         ? Optional.empty()
-        : remote.get().relocation(remoteRoot(known), remoteRoot(roots));
+        : remote.get().relocation(remoteRoot(known), remoteRoot(roots), remotePosition());
   }
 
-  /// Carries the base over if the remote side has moved to a mirror.
-  private void follow(String roots) throws IOException {
+  /// Carries the base over if the remote side has moved to a mirror or was rolled back, and returns
+  /// whether it has.
+  private boolean follow(String roots) throws IOException {
     Relocation relocation = relocation(roots).orElse(null);
     if (relocation == null) {
-      return;
+      return false;
     }
     // While changes are unsettled, the base mixes the states of two primaries.
     boolean usable =
@@ -287,25 +293,35 @@ public final class SyncPair implements SyncLoop.Target {
         state.relocate(relocation);
       } else {
         ExposureGuard.clearBase(state);
+        RewrittenFiles.expect(state);
       }
       Restrictions.relocate(state);
-      RollbackGuard.forget(state, Side.REMOTE);
+      RollbackGuard.restart(
+          state, Side.REMOTE, relocation.isRollback() ? relocation.snapshot() : "");
       state.setProperty(GROUP, UNFINISHED, "");
       state.setProperty(GROUP, ROOTS, local + remoteRoot(roots));
     });
     listener.notice(
-        "the primary is now site "
-            + relocation.site()
+        (relocation.isRollback()
+                ? "the cluster was restored to an earlier state"
+                : "the primary is now site " + relocation.site())
             + (usable ? "" : ", and it is unknown which changes it has received; " + UNION));
+    return true;
   }
 
   private SyncReport runPass(Scan scan, Pass.Mode mode) throws IOException {
     String roots = roots();
-    follow(roots);
+    if (!roots.equals(state.properties(GROUP).get(ROOTS))) {
+      follow(roots);
+    }
     collectHints(Side.LOCAL);
     collectHints(Side.REMOTE);
     pair.remote().relocatable().ifPresent(tree -> state.seenFrom(tree.sequence()));
-    Map<String, String> stored = adopt(roots);
+    boolean usable = isBaseUsable(roots);
+    if (!usable && follow(roots)) { // A rollback of the disks has kept the root's identity.
+      return runPass(scan, mode);
+    }
+    Map<String, String> stored = adopt(roots, usable);
     String selection = Selection.read(pair).fingerprint();
     if (scan == Scan.FULL
         || stored.containsKey(UNFINISHED)
@@ -333,11 +349,16 @@ public final class SyncPair implements SyncLoop.Target {
     return report;
   }
 
+  private boolean isBaseUsable(String roots) throws IOException {
+    String known = state.properties(GROUP).getOrDefault(ROOTS, "");
+    return (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
+  }
+
   /// Adapts or discards a base that describes other roots, and returns the pair's properties.
-  private Map<String, String> adopt(String roots) throws IOException {
+  private Map<String, String> adopt(String roots, boolean usable) throws IOException {
     checkReplacement(roots);
     String known = state.properties(GROUP).getOrDefault(ROOTS, "");
-    if (!(roots.equals(known) || isCopy(known, roots)) || pair.isRolledBack()) {
+    if (!usable) {
       OlderCopy copy = olderCopy(known, roots);
       if (!copy.isEmpty()) {
         listener.notice(

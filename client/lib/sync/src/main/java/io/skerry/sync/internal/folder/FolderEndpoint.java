@@ -295,6 +295,11 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   @Override
+  public Set<String> inOpenDatabases(Collection<String> paths) {
+    return tree == null ? Set.of() : OpenDatabases.select(tree, paths);
+  }
+
+  @Override
   public Entry stat(String path) throws IOException {
     return tree == null ? Entry.ABSENT : tree.stat(path);
   }

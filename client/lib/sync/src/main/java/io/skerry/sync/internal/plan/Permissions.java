@@ -126,7 +126,7 @@ public final class Permissions {
     }
     int mode = known ? within(step.attributes().mode(), source) : facts.plainMode();
     if ((remote & ACL) != 0) {
-      mode = usual(source) & (mode | OWNER);
+      mode = usual(source) & ((mode & facts.plainMode()) | OWNER);
     }
     return mode & limit & ~facts.unreachable() & (isPrivate(remote) ? OWNER : 0777);
   }

@@ -89,6 +89,7 @@ public final class Database implements Closeable {
         List.of(
             "journal_mode = WAL",
             "synchronous = FULL",
+            "fullfsync = ON", // On macOS, fsync leaves the data in the disk's cache.
             "temp_store = MEMORY",
             "journal_size_limit = 8388608")) {
       execute("PRAGMA " + setting);

@@ -356,7 +356,9 @@ public final class SyncState implements Closeable {
       Entries entries = row.entries().with(Side.REMOTE, row.entries().remote().unbound());
       write(new Row(row.path(), entries, 0, 0));
       List<LostChange.Ancestor> versions = history.take(row.path());
-      if (row.seenBy() > relocation.sequence()) {
+      // An entry that is still unbound may be newer than the state to which a rollback returns.
+      boolean doubtful = relocation.isRollback() && row.entries().remote().isUnbound();
+      if (row.seenBy() > relocation.sequence() || doubtful) {
         boolean after = row.seenFrom() > relocation.sequence() && !history.hasGap(row.path());
         put(new LostChange(row.path(), relocation, entries, after, row.seenBy(), versions));
       }

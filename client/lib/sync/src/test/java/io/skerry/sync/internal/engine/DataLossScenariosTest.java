@@ -174,7 +174,7 @@ class DataLossScenariosTest extends TwoClientFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void scenario14ClusterIsRestoredFromBackup(boolean newIdentity) throws IOException {
+  void scenario14ClusterIsRestoredFromBackupOfUnknownAge(boolean newIdentity) throws IOException {
     Map<String, MemoryTree.Node> backup = cluster.subtree("");
     laptop.disk.write("f", "newer");
     laptop.disk.write("n", "created");

@@ -20,11 +20,32 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Devices follow the cluster side to a mirror that may lack their latest changes.
+/// Devices follow the cluster side to a mirror or a backup that may lack their latest changes.
 class FailoverTest extends TwoClientFixture {
   private static final int TURNS = 12;
+
+  /// The ways in which a cluster returns to a recovery point.
+  enum Loss {
+    FAILOVER,
+    FAILOVER_WITHOUT_SNAPSHOT,
+    RESTORE,
+    ROLLBACK;
+
+    void apply(MemoryTree tree, RecoveryPoint point) {
+      if (this == RESTORE || this == ROLLBACK) {
+        tree.rewind(point, this == RESTORE);
+      } else {
+        tree.failOver(point);
+      }
+      if (this == FAILOVER_WITHOUT_SNAPSHOT) {
+        tree.snapshots.clear();
+      }
+    }
+  }
 
   private long traffic() {
     return laptop.remote.traffic + desktop.remote.traffic;
@@ -48,8 +69,8 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void lostChangesAreAppliedAgain(boolean hasSnapshot) throws IOException {
+  @EnumSource
+  void lostChangesAreAppliedAgain(Loss loss) throws IOException {
     laptop.disk.write("dir/large", LARGE);
     laptop.disk.write("tree/a", "a");
     laptop.disk.write("secret", "s");
@@ -61,10 +82,7 @@ class FailoverTest extends TwoClientFixture {
     laptop.disk.delete("tree");
     laptop.disk.chmod("secret", 0600);
     Map<String, String> expected = converge();
-    cluster.failOver(point);
-    if (!hasSnapshot) {
-      cluster.snapshots.clear();
-    }
+    loss.apply(cluster, point);
     long before = traffic();
 
     SyncReport preview = desktop.pair.dryRun();
@@ -122,8 +140,9 @@ class FailoverTest extends TwoClientFixture {
     assertEquals("old", laptop.disk.read("f"));
   }
 
-  @Test
-  void newFileDoesNotReplaceOneThatWasMovedOutOfSight() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void newFileDoesNotReplaceOneThatWasMovedOutOfSight(Loss loss) throws IOException {
     laptop.disk.write(".skerryignore", "archive/");
     converge();
     cluster.makeDirectories("archive");
@@ -131,7 +150,7 @@ class FailoverTest extends TwoClientFixture {
     cluster.rename("f", "archive/f");
     cluster.write("f", "unrelated");
     laptop.sync();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     laptop.sync();
 
@@ -164,13 +183,14 @@ class FailoverTest extends TwoClientFixture {
     assertEquals(Map.of("d", "/", "d/g", "child", "f", "newer", "other", "lost"), converge());
   }
 
-  @Test
-  void lostVersionReplacesOneThatTheDeviceSkipped() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"FAILOVER", "RESTORE", "ROLLBACK"})
+  void lostVersionReplacesOneThatTheDeviceSkipped(Loss loss) throws IOException {
     cluster.write("f", "skipped");
     RecoveryPoint point = cluster.recoveryPoint();
     cluster.write("f", "latest");
     laptop.sync();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     assertEquals(Map.of("d", "/", "d/g", "child", "f", "latest"), converge());
   }
@@ -192,13 +212,14 @@ class FailoverTest extends TwoClientFixture {
     assertEquals("newest", converge().get("f"));
   }
 
-  @Test
-  void realConflictGetsOneCopy() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void realConflictGetsOneCopy(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     laptop.disk.write("f", "lost");
     laptop.disk.delete("d/g");
     converge();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
     cluster.write("f", "concurrent");
     cluster.write("d/g", "edited");
 
@@ -239,32 +260,35 @@ class FailoverTest extends TwoClientFixture {
     assertEquals(Map.of("d", "/", "d/g", "child", "f", "offline"), converge());
   }
 
-  @Test
-  void passContinuesAtTheNewPrimary() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void passContinuesAtTheNewPrimary(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     laptop.disk.write("new", "lost");
     laptop.sync();
-    laptop.remote.once("stat", (call, path) -> cluster.failOver(point));
+    laptop.remote.once("stat", (call, path) -> loss.apply(cluster, point));
 
     laptop.sync();
 
     assertEquals("lost", cluster.read("new"));
   }
 
-  @Test
-  void editThatKeepsSizeAndTimeIsFound() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void editThatKeepsSizeAndTimeIsFound(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     var attributes = laptop.disk.entry("f").attributes();
     laptop.disk.write("f", "new");
     laptop.disk.setAttributes("f", attributes);
     converge();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     assertEquals(Map.of("d", "/", "d/g", "child", "f", "new"), converge());
   }
 
-  @Test
-  void contentWhoseAclWasLostStaysPrivate() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void contentWhoseAclWasLostStaysPrivate(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     laptop.disk.write("new", "secret");
     laptop.sync();
@@ -272,7 +296,7 @@ class FailoverTest extends TwoClientFixture {
     cluster.addAcl("f");
     laptop.disk.write("f", "secret too");
     laptop.sync();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     laptop.sync();
 
@@ -283,15 +307,16 @@ class FailoverTest extends TwoClientFixture {
     }
   }
 
-  @Test
-  void lostMassDeletionNeedsConfirmationAgain() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void lostMassDeletionNeedsConfirmationAgain(Loss loss) throws IOException {
     laptop.disk.write("h", "third");
     converge();
     RecoveryPoint point = cluster.recoveryPoint();
     List.of("d", "f", "h").forEach(laptop.disk::delete);
     laptop.trySync();
     laptop.pair.confirm();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     assertFalse(laptop.trySync().isComplete());
     assertEquals("old", cluster.read("f"));
@@ -299,8 +324,9 @@ class FailoverTest extends TwoClientFixture {
     assertEquals(Map.of(), cluster.contents());
   }
 
-  @Test
-  void fileThatAnotherDeviceHasRenamedBackSurvives() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void fileThatAnotherDeviceHasRenamedBackSurvives(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     laptop.disk.write("f", "edited");
     laptop.sync();
@@ -309,20 +335,21 @@ class FailoverTest extends TwoClientFixture {
     desktop.sync();
     desktop.disk.rename("aside", "f");
     desktop.sync();
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     assertEquals(Map.of("d", "/", "d/g", "child", "f", "edited"), converge());
   }
 
-  @Test
-  void lostFileThatIsRenamedBackOfflineSurvives() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void lostFileThatIsRenamedBackOfflineSurvives(Loss loss) throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     laptop.disk.write("new", "lost");
     converge();
     laptop.disk.rename("new", "aside");
     converge();
     laptop.disk.rename("aside", "new");
-    cluster.failOver(point);
+    loss.apply(cluster, point);
 
     laptop.sync();
 
@@ -330,8 +357,84 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @Test
+  void changesSurviveTheRestoreOfOneBackupAfterAnother() throws IOException {
+    RecoveryPoint first = cluster.recoveryPoint();
+    laptop.disk.write("f", "second");
+    laptop.disk.write("n", "new");
+    converge();
+    RecoveryPoint second = cluster.recoveryPoint();
+    laptop.disk.write("f", "third");
+    laptop.disk.delete("d/g");
+    Map<String, String> expected = converge();
+
+    for (RecoveryPoint backup : List.of(second, first, first)) {
+      cluster.rewind(backup, /* restore= */ true);
+      assertEquals(expected, converge());
+    }
+  }
+
+  @Test
+  void rollbackBeforeTheDeviceHasFollowedTheLastOneDeletesNothing() throws IOException {
+    RecoveryPoint first = cluster.recoveryPoint();
+    laptop.disk.write("n", "new");
+    laptop.sync();
+    cluster.rewind(cluster.recoveryPoint(), /* restore= */ true);
+    laptop.remote.once(
+        "list",
+        (call, path) -> {
+          throw new OfflineException("the server has stopped", null);
+        });
+    assertThrows(OfflineException.class, laptop::trySync);
+    cluster.rewind(first, /* restore= */ false);
+
+    assertEquals("new", converge().get("n"));
+  }
+
+  @Test
+  void returnToEarlierContentSurvivesASecondFailoverDuringTheRecovery() throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    desktop.disk.write("f", "lost");
+    converge();
+    cluster.failOver(point);
+    laptop.disk.write("f", "old");
+    laptop.remote.once(
+        "list",
+        (call, path) -> {
+          throw new OfflineException("the site is gone", null);
+        });
+    assertThrows(OfflineException.class, laptop::trySync);
+    cluster.failOver(cluster.recoveryPoint());
+
+    assertEquals("old", converge().get("f"));
+    assertEquals(List.of("lost"), copiesOf("f"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other", "d"})
+  void lostMoveKeepsItsOriginWhileTheDestinationIsUnreadable(String unreadable) throws IOException {
+    laptop.disk.write("other", "replaced");
+    converge();
+    RecoveryPoint point = cluster.recoveryPoint();
+    laptop.disk.rename("f", unreadable.equals("d") ? "d/g" : "other");
+    laptop.sync();
+    cluster.failOver(point);
+    laptop.remote.interceptor =
+        (call, path) -> {
+          if (path.equals(unreadable)
+              || (path.isEmpty() && call.equals("stat") && !unreadable.equals("d"))) {
+            throw new IOException("I/O error");
+          }
+        };
+
+    assertFalse(laptop.trySync().isComplete());
+    assertTrue(cluster.contents().containsValue("old"));
+    laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
+    assertFalse(converge().containsKey("f"));
+  }
+
+  @Test
   void unknownRecoveryPointDeletesNothing() throws IOException {
-    cluster.failOver(new RecoveryPoint(Map.of(), Map.of(), Relocation.UNKNOWN));
+    cluster.failOver(new RecoveryPoint(Map.of(), Map.of(), Relocation.UNKNOWN, 0));
 
     assertEquals(INITIAL, converge());
   }
@@ -343,16 +446,28 @@ class FailoverTest extends TwoClientFixture {
   void devicesRestoreTheLastState() throws IOException {
     long first = Long.getLong("seed", 1);
     for (long seed = first; seed < first + Integer.getInteger("histories", 60); seed++) {
-      List<String> trace = new ArrayList<>();
-      try {
-        restoreLastState(new Random(new SplittableRandom(seed).nextLong()), trace);
-      } catch (AssertionError | IOException e) {
-        throw new AssertionError("-Dseed=" + seed + ": " + e + "\n" + String.join("\n", trace), e);
-      }
+      restoreLastState(seed, seed % 2 == 0);
     }
   }
 
-  private static void restoreLastState(Random random, List<String> trace) throws IOException {
+  /// Histories that once failed.
+  @ParameterizedTest
+  @CsvSource("27, false")
+  void regressions(long seed, boolean fromBackup) {
+    restoreLastState(seed, fromBackup);
+  }
+
+  private static void restoreLastState(long seed, boolean fromBackup) {
+    List<String> trace = new ArrayList<>();
+    try {
+      restoreLastState(new Random(new SplittableRandom(seed).nextLong()), fromBackup, trace);
+    } catch (AssertionError | IOException e) {
+      throw new AssertionError("-Dseed=" + seed + ": " + e + "\n" + String.join("\n", trace), e);
+    }
+  }
+
+  private static void restoreLastState(Random random, boolean fromBackup, List<String> trace)
+      throws IOException {
     MemoryTree tree = MemoryTree.cluster();
     SimulatedUser user = new SimulatedUser(random);
     try (var x = new SimulatedClient("x", MemoryTree.disk(), tree);
@@ -373,11 +488,12 @@ class FailoverTest extends TwoClientFixture {
         }
       }
       Map<String, String> expected = tree.contents();
-      tree.failOver(states.get(kept));
-      if (random.nextBoolean()) {
-        trace.add("no snapshot");
-        tree.snapshots.clear();
-      }
+      Loss loss =
+          random.nextBoolean()
+              ? (fromBackup ? Loss.ROLLBACK : Loss.FAILOVER_WITHOUT_SNAPSHOT)
+              : (fromBackup ? Loss.RESTORE : Loss.FAILOVER);
+      trace.add(loss.toString());
+      loss.apply(tree, states.get(kept));
       for (SimulatedClient client : random.nextBoolean() ? List.of(x, y, x) : List.of(y, x, y)) {
         syncAndConfirm(client);
         trace.add(client.options.localName() + " follows: " + tree.contents().keySet());

@@ -123,14 +123,19 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   }
 
   @Override
-  public Optional<Relocation> relocation(String earlier, String current) {
+  public Optional<Relocation> relocation(String earlier, String current, String position) {
     return Optional.ofNullable(tree.relocations.get(earlier))
-        .filter(it -> !earlier.equals(current));
+        .filter(it -> !earlier.equals(current))
+        .or(() -> tree.rollback(earlier, position).filter(it -> current.equals(tree.identity())));
   }
 
   @Override
-  public Optional<Entry> statSnapshot(String snapshot, String path) throws IOException {
+  public Optional<Entry> statSnapshot(Relocation relocation, String path) throws IOException {
     enter("stat", "");
+    String snapshot = relocation.snapshot();
+    if (relocation.isRollback()) {
+      return tree.entryIfUnchanged(path, snapshot);
+    }
     return Optional.ofNullable(tree.snapshots.get(snapshot))
         .map(nodes -> nodes.getOrDefault(path, Node.ABSENT).entry());
   }
@@ -158,7 +163,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   public void setAnnotation(String directory, byte[] value) throws IOException {
     enter("stat", directory);
     require(tree.isDirectory(directory), directory);
-    tree.annotations.put(tree.entry(directory).id(), value);
+    tree.annotate(directory, value);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.Modes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,8 +36,11 @@ final class MemoryTree {
     static final Node ABSENT = new Node(Entry.ABSENT, "", Layout.EMPTY);
   }
 
-  /// What a mirror has received.
-  record RecoveryPoint(Map<String, Node> nodes, Map<Long, byte[]> annotations, long sequence) {}
+  /// What a mirror or a backup has received.
+  ///
+  /// @param position the length of the feed at that time
+  record RecoveryPoint(
+      Map<String, Node> nodes, Map<Long, byte[]> annotations, long sequence, int position) {}
 
   private static final AtomicInteger TREES = new AtomicInteger();
   private static final AtomicLong TIME = new AtomicLong();
@@ -70,6 +74,11 @@ final class MemoryTree {
   private final List<TreeMap<String, Node>> unflushed = new ArrayList<>();
   private final Deque<Long> freeInodes = new ArrayDeque<>();
   private final List<String> feed = new ArrayList<>();
+
+  /// From each length of the feed on, the indexes of the events that [#rewind] has undone.
+  private final TreeMap<Integer, BitSet> undone = new TreeMap<>(Map.of(0, new BitSet()));
+
+  private int restores;
   private int feedStart;
   private int rolledBackAt;
   private int retainedUpTo;
@@ -174,6 +183,14 @@ final class MemoryTree {
     setAttributes(path, old.withMode(old.mode() | Attributes.ACL));
   }
 
+  /// Like any new attribute of a directory, this hides from [#entryIfUnchanged] what is below it.
+  void annotate(String directory, byte[] value) {
+    annotations.put(entry(directory).id(), value);
+    if (!directory.isEmpty() && undone.size() > 1) {
+      feed.add(directory);
+    }
+  }
+
   /// Returns the attributes of a new entry of [#user].
   Attributes created(int mode) {
     return new Attributes(
@@ -269,13 +286,13 @@ final class MemoryTree {
     feedStart = feed.size();
   }
 
-  /// Replaces all nodes, and the identity of the root.
+  /// Replaces all nodes, and the identity of the root, with a state of unknown age.
   void restore(Map<String, Node> backup) {
     incarnation++;
     replaceNodes(backup);
   }
 
-  /// Replaces all nodes so that only the feed reveals it.
+  /// Like [#restore], so that only the feed reveals it.
   void rollBack(Map<String, Node> backup) {
     rollBack(backup, 0);
   }
@@ -287,17 +304,61 @@ final class MemoryTree {
     rolledBackAt = feedStart;
   }
 
+  /// Returns to a backup, of which the feed tells how it relates to each position.
+  ///
+  /// @param restore whether the root gets another identity, unlike in a rollback of the disks
+  void rewind(RecoveryPoint backup, boolean restore) {
+    restores += restore ? 1 : 0;
+    replaceNodes(backup.nodes());
+    annotations.clear();
+    annotations.putAll(backup.annotations());
+    BitSet lost = eventsBefore(backup.position());
+    lost.flip(0, feed.size());
+    undone.put(feed.size(), lost);
+  }
+
+  private BitSet eventsBefore(int position) {
+    BitSet events = new BitSet();
+    events.set(0, position);
+    events.andNot(Objects.requireNonNull(undone.floorEntry(position)).getValue());
+    return events;
+  }
+
+  /// Returns how a [#rewind] has moved the tree since a position, if one has.
+  Optional<Relocation> rollback(String earlier, String position) {
+    if (position.isEmpty()
+        || !earlier.split("\\.", -1)[0].equals(identity().split("\\.", -1)[0])
+        || isForgotten(Integer.parseInt(position))
+        || (earlier.equals(identity()) && position(position).isPresent())) {
+      return Optional.empty();
+    }
+    BitSet common = eventsBefore(Integer.parseInt(position));
+    common.and(eventsBefore(feed.size()));
+    return Optional.of(
+        Relocation.ofRollback(common.length(), common.cardinality(), "" + common.length()));
+  }
+
+  /// Returns the entry at a path unless it has changed since a position.
+  Optional<Entry> entryIfUnchanged(String path, String position) {
+    return eventsBefore(feed.size()).stream()
+            .filter(it -> it >= Integer.parseInt(position))
+            .anyMatch(it -> TreePath.isWithin(path, feed.get(it)))
+        ? Optional.empty()
+        : Optional.of(entry(path));
+  }
+
   long sequence() {
-    return feed.size();
+    return eventsBefore(feed.size()).cardinality();
   }
 
   RecoveryPoint recoveryPoint() {
-    return new RecoveryPoint(subtree(""), Map.copyOf(annotations), sequence());
+    return new RecoveryPoint(subtree(""), Map.copyOf(annotations), sequence(), feed.size());
   }
 
   /// Continues as a mirror that has everything.
   void switchOver() {
-    failOver(new RecoveryPoint(subtree(""), Map.copyOf(annotations), Relocation.COMPLETE));
+    failOver(
+        new RecoveryPoint(subtree(""), Map.copyOf(annotations), Relocation.COMPLETE, feed.size()));
   }
 
   /// Continues as a mirror, with other inodes, stamps and chunks.
@@ -333,7 +394,7 @@ final class MemoryTree {
   }
 
   String identity() {
-    return "root-" + incarnation;
+    return "root-" + incarnation + "." + restores;
   }
 
   Endpoint.Hints changes(String cursor) {
@@ -347,9 +408,15 @@ final class MemoryTree {
 
   Optional<String> position(String earlier) {
     int at = earlier.isEmpty() ? 0 : Integer.parseInt(earlier);
-    return at > retainedUpTo && at < rolledBackAt
+    BitSet lost = eventsBefore(at);
+    lost.andNot(eventsBefore(feed.size()));
+    return isForgotten(at) || !lost.isEmpty()
         ? Optional.empty()
         : Optional.of(Integer.toString(feed.size()));
+  }
+
+  private boolean isForgotten(int position) {
+    return position > retainedUpTo && position < rolledBackAt;
   }
 
   private void replaceNodes(Map<String, Node> backup) {

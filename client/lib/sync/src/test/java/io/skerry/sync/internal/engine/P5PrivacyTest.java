@@ -2,9 +2,12 @@ package io.skerry.sync.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.sync.ConflictPolicy;
 import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Entries;
@@ -222,6 +225,89 @@ class P5PrivacyTest extends TwoClientFixture {
     laptop.disk.write("f", "edited");
     converge();
     assertTrue(cluster.isOpenToMembers("f"));
+  }
+
+  private void assertRestricted(String path) {
+    assertTrue(cluster.entry(path).attributes().hasAcl() || !cluster.isOpenToMembers(path), path);
+  }
+
+  @Test
+  void fileThatIsMovedAndSavedWhileItGetsAnAclStaysRestricted() throws IOException {
+    laptop.disk.write("f", "kept\nfirst\n");
+    converge();
+    laptop.disk.delete("f");
+    save(laptop.disk, "d/moved", "kept\nsecond\n", 0644);
+    cluster.addAcl("f");
+    laptop.sync();
+    assertRestricted("d/moved");
+  }
+
+  @Test
+  void conflictCopyOfASwappedFileThatGetsAnAclStaysRestricted() throws IOException {
+    laptop.disk.rename("f", "~");
+    laptop.disk.rename("d/g", "f");
+    laptop.disk.rename("~", "d/g");
+    cluster.write("d/g", "concurrent");
+    laptop.local.interceptor =
+        (call, path) -> {
+          if (call.equals("flush") && laptop.disk.read("d/g").equals("concurrent")) {
+            throw new SimulatedClient.Crash();
+          }
+        };
+    laptop.remote.interceptor = new Refusal(Refusal.Kind.READ_ONLY, "");
+    assertThrows(SimulatedClient.Crash.class, laptop::trySync);
+    laptop.local.interceptor = MemoryEndpoint.Interceptor.NONE;
+    laptop.remote.interceptor = MemoryEndpoint.Interceptor.NONE;
+    laptop.restart(laptop.options);
+    cluster.addAcl("f");
+
+    laptop.sync();
+    List<String> holders =
+        cluster.contents().keySet().stream().filter(it -> cluster.read(it).equals("old")).toList();
+    assertEquals(1, holders.size());
+    assertRestricted(holders.get(0));
+  }
+
+  @Test
+  void conflictCopyGetsTheAclOfAnOriginalThatHasNoBase() throws IOException {
+    cluster.addAcl("f");
+    laptop.disk.write("f.conflict-laptop-0123abcd", "derived");
+    laptop.pair.reset();
+    laptop.sync();
+    assertRestricted("f.conflict-laptop-0123abcd");
+  }
+
+  @Test
+  void mergeIntoASavedFileIsNoMoreReadableThanTheClustersVersion() throws IOException {
+    laptop.restart(laptop.options.withConflicts(path -> ConflictPolicy.MERGE));
+    desktop.disk.umask = 077;
+    desktop.disk.write("n", "1\n-\n2\n");
+    desktop.sync();
+    laptop.sync();
+    laptop.disk.chmod("n", 0600);
+    laptop.disk.write("n", "1\n-\n2\n");
+    laptop.sync();
+    save(laptop.disk, "n", "mine\n-\n2\n", 0644);
+    cluster.write("n", "1\n-\ntheirs\n");
+
+    laptop.sync();
+    assertEquals("mine\n-\ntheirs\n", laptop.disk.read("n"));
+    assertEquals(0600, mode(laptop, "n"));
+  }
+
+  @Test
+  void editedFileWithAnAclReturnsNoMoreReadableThanInTheCluster() throws IOException {
+    cluster.chmod("f", 0640);
+    cluster.addAcl("f");
+    converge();
+    laptop.disk.chmod("f", 0644);
+    laptop.sync();
+    laptop.disk.delete("f");
+    cluster.write("f", "edited");
+
+    laptop.sync();
+    assertEquals(Attributes.ACL | 0640, cluster.entry("f").attributes().mode());
+    assertEquals(0600, mode(laptop, "f")); // The ACL excludes a user, which no mode expresses.
   }
 
   @Test

@@ -109,6 +109,11 @@ final class PassInvariants {
     return base.getOrDefault(path, Entries.ABSENT).on(side);
   }
 
+  /// Returns whether the pass began with ignore rules on the device, which it may have removed.
+  boolean hadIgnoreFile() {
+    return localBefore.nodes.keySet().stream().anyMatch(path -> path.startsWith(".skerryignore"));
+  }
+
   /// Adds the lines that are in several files of one tree, which therefore prove no move.
   void collectDuplicates(Set<String> duplicates) {
     for (View view : List.of(localBefore, remoteBefore)) {

@@ -124,6 +124,19 @@ class RefusedChangeTest extends TwoClientFixture {
   }
 
   @Test
+  void unreadableOriginalStaysUntilAFileThatMayBeItsNextVersionArrives() throws IOException {
+    cluster.write("origin", "kept\nfirst\n");
+    converge();
+    cluster.delete("origin");
+    cluster.write("moved", "kept\nsecond\n");
+    laptop.disk.denyAccess("origin");
+    refuse(laptop.local, Refusal.Kind.INVALID_NAME, "moved");
+
+    assertEquals(List.of("ERROR moved", "ERROR origin"), problems(laptop.trySync()));
+    assertEquals("kept\nfirst\n", laptop.disk.read("origin"));
+  }
+
+  @Test
   void originalStaysWhenTheDestinationIsRewrittenLater() throws IOException {
     createDestination();
     laptop.disk.rename("f", "to/x");

@@ -41,7 +41,9 @@ final class Simulation implements AutoCloseable {
     SINGLE_WRITER,
 
     /// Users edit everywhere, and the cluster fails over to a mirror that lags behind.
-    FAILOVER
+    FAILOVER,
+    /// Users edit everywhere, and the cluster returns to any of its backups or disk snapshots.
+    RESTORE
   }
 
   private static final int EPOCHS = 3;
@@ -66,6 +68,7 @@ final class Simulation implements AutoCloseable {
   private final Random random;
   private final boolean concurrent;
   private final boolean failover;
+  private final boolean restores;
   private final boolean sites;
 
   /// The owners of the files in which users have put each line.
@@ -88,6 +91,7 @@ final class Simulation implements AutoCloseable {
 
   private Map<String, Node> backup = Map.of();
   private MemoryTree.RecoveryPoint recoveryPoint = cluster.recoveryPoint();
+  private final List<MemoryTree.RecoveryPoint> backups = new ArrayList<>(List.of(recoveryPoint));
   private String writer = "cluster";
   private Map<String, String> expected = Map.of();
   private Map<String, Integer> expectedModes = Map.of();
@@ -101,7 +105,8 @@ final class Simulation implements AutoCloseable {
     this.sites = sites;
     random = new Random(new SplittableRandom(seed).nextLong());
     concurrent = workload != Workload.SINGLE_WRITER;
-    failover = workload == Workload.FAILOVER;
+    restores = workload == Workload.RESTORE;
+    failover = restores || workload == Workload.FAILOVER;
     user = new SimulatedUser(random);
     for (String name : List.of("x", "y", "z")) {
       SimulatedClient client =
@@ -146,15 +151,22 @@ final class Simulation implements AutoCloseable {
     } else if (random.nextInt(3) == 0) {
       failOver();
     } else if (random.nextInt(3) == 0) {
-      trace.add("recovery point");
+      trace.add("recovery point " + backups.size());
       recoveryPoint = cluster.recoveryPoint();
+      backups.add(recoveryPoint);
     }
   }
 
   private void failOver() {
     releaseWhatOnlyTheClusterHas();
-    trace.add("failover");
     events++;
+    if (restores) {
+      int chosen = random.nextBoolean() ? backups.size() - 1 : random.nextInt(backups.size());
+      trace.add("return to recovery point " + chosen);
+      cluster.rewind(backups.get(chosen), random.nextBoolean());
+      return;
+    }
+    trace.add("failover");
     cluster.failOver(recoveryPoint);
     recoveryPoint = cluster.recoveryPoint();
     if (random.nextInt(4) == 0) {
@@ -337,6 +349,7 @@ final class Simulation implements AutoCloseable {
     duplicates.addAll(user.copied);
     boolean selectsAll =
         client.options.subtrees().isEmpty()
+            && !invariants.hadIgnoreFile()
             && trees.values().stream()
                 .flatMap(tree -> tree.subtree("").keySet().stream())
                 .noneMatch(path -> path.startsWith(".skerryignore"));

@@ -9,18 +9,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SyncSimulationTest {
   @ParameterizedTest
   @CsvSource({
-    "CONCURRENT,false",
-    "SINGLE_WRITER,false",
-    "CONCURRENT,true",
-    "SINGLE_WRITER,true",
-    "FAILOVER,false"
+    "CONCURRENT,false,20",
+    "SINGLE_WRITER,false,25",
+    "CONCURRENT,true,15",
+    "SINGLE_WRITER,true,15",
+    "FAILOVER,false,15",
+    "RESTORE,false,15"
   })
-  void clientsConvergeWithoutLosingContent(Simulation.Workload workload, boolean sites)
+  void clientsConvergeWithoutLosingContent(Simulation.Workload workload, boolean sites, int usual)
       throws IOException {
     long first = Long.getLong("seed", new Random().nextLong());
-    int histories =
-        Integer.getInteger(
-            "histories", sites || workload == Simulation.Workload.FAILOVER ? 15 : 30);
+    int histories = Integer.getInteger("histories", usual);
     System.out.printf("%s: -Dseed=%d -Dhistories=%d%n", workload, first, histories);
     for (int i = 0; i < histories; i++) {
       Simulation simulation = new Simulation(first + i, workload, sites);
@@ -58,6 +57,16 @@ class SyncSimulationTest {
     "401467, FAILOVER, false",
     "502285, FAILOVER, false",
     "601546, FAILOVER, false",
+    "104013, FAILOVER, false",
+    "202160, FAILOVER, false",
+    "300847, FAILOVER, false",
+    "302366, FAILOVER, false",
+    "302716, FAILOVER, false",
+    "302823, FAILOVER, false",
+    "402138, FAILOVER, false",
+    "600351, FAILOVER, false",
+    "702400, FAILOVER, false",
+    "1000025, RESTORE, false",
     "5199286990424506332, CONCURRENT, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"

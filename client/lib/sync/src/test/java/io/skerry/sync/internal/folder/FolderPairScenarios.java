@@ -11,6 +11,7 @@ import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
+import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.SyncState;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,43 @@ abstract class FolderPairScenarios {
 
   SyncReport sync() throws IOException {
     return local.pairWith(remote, state).sync(Scan.RETRY);
+  }
+
+  /// Returns the paths of the problems of a pass, all of which must be waiting for a database.
+  List<String> waitingPaths() throws IOException {
+    List<Problem> problems = sync().problems();
+    for (Problem problem : problems) {
+      assertEquals(Problem.Kind.BUSY, problem.kind(), problem.toString());
+      assertTrue(problem.message().contains("database"), problem.toString());
+    }
+    return problems.stream().map(Problem::path).toList();
+  }
+
+  @Test
+  void anOpenDatabaseWaitsUntilItIsClosed() throws Exception {
+    Optional<Path> file = Optional.of(local.root.resolve("d/History"));
+    Database.open(file, 1, List.of("CREATE TABLE t (a)")).close();
+    assertEquals(List.of(), waitingPaths());
+    String closed = remote.shell("cksum d/*");
+
+    try (Database database = Database.open(file, 1, List.of())) {
+      database.execute("INSERT INTO t VALUES (1)");
+      database.execute("PRAGMA wal_checkpoint");
+      database.execute("INSERT INTO t VALUES (2)");
+      local.shell("chmod 600 d/History");
+      local.write("g", "other files do not wait");
+
+      assertEquals(List.of("d/History", "d/History-shm", "d/History-wal"), waitingPaths());
+      assertEquals(closed, remote.shell("cksum d/*"));
+      assertEquals("600", remote.shell("stat -c %a d/History"));
+      assertEquals("other files do not wait", remote.read("g"));
+    }
+
+    assertEquals(List.of(), waitingPaths());
+    try (Database copy =
+        Database.open(Optional.of(remote.root.resolve("d/History")), 1, List.of())) {
+      assertEquals(2, copy.number("SELECT count(*) FROM t"));
+    }
   }
 
   @Test

@@ -12,7 +12,9 @@ import io.skerry.sync.internal.engine.SyncOptions;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.transfer.disk.DiskBackend;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +51,38 @@ class FolderPairTest extends FolderPairScenarios {
     }
     assertEquals(1, notices.size());
     assertEquals("ab", remote.read("open"));
+  }
+
+  @Test
+  void anIdleOpenDatabaseIsNeitherReplacedNorDeleted() throws Exception {
+    local.shell(
+        "printf 'SQLite format 3\\0' >places; truncate -s 4096 places plain; echo 1 >vm.qcow2");
+    sync();
+    remote.shell("echo 2 | tee places plain >places-wal; rm vm.qcow2");
+
+    try (var places = FileChannel.open(local.root.resolve("places"), StandardOpenOption.WRITE);
+        var image = FileChannel.open(local.root.resolve("vm.qcow2"), StandardOpenOption.WRITE);
+        var plain = FileChannel.open(local.root.resolve("plain"), StandardOpenOption.WRITE)) {
+      assertEquals(List.of("places", "places-wal", "vm.qcow2"), waitingPaths());
+      assertEquals("d g places plain vm.qcow2 2", local.shell("echo * $(cat plain)"));
+      assertEquals(List.of(4096L, 2L, 4096L), List.of(places.size(), image.size(), plain.size()));
+    }
+  }
+
+  @Test
+  void aDatabaseThatIsADirectoryWaitsAsAWhole() throws Exception {
+    local.shell("mkdir -p db/archive; cd db; echo 1 >CURRENT; touch LOCK 1.sst");
+    sync();
+
+    try (OutputStream lock =
+        Files.newOutputStream(local.root.resolve("db/LOCK"), StandardOpenOption.APPEND)) {
+      lock.write('1');
+      local.shell("cd db; echo 2 | tee CURRENT >archive/2.log; rm 1.sst");
+      assertEquals(
+          List.of("db/1.sst", "db/CURRENT", "db/LOCK", "db/archive/2.log"), waitingPaths());
+    }
+    assertEquals(List.of(), waitingPaths());
+    assertEquals("2\n", remote.read("db/CURRENT"));
   }
 
   @Test
