@@ -125,7 +125,9 @@ class NotificationsTest {
       }
     }
     startDaemon("");
-    awaitShown(2, "Skerry: deletions in a await .* Run: skerry sync confirm " + folder + " .*");
+    awaitShown(
+        2,
+        "Skerry: deletions or rewrites in a await .* Run: skerry sync confirm " + folder + " .*");
 
     stopDaemon();
     startDaemon("");

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.localcluster.proxy.Partitions;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.Commands;
 import io.skerry.testkit.cluster.FreePorts;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
 import io.skerry.transport.net.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -265,6 +269,45 @@ class SyncCommandTest {
     fails(1, "sync b @", "skerry sync confirm");
     run("sync confirm b");
     assertFalse(exists("b/d"));
+  }
+
+  /// The files are too few for the alert, which would degrade the shared cluster.
+  @Test
+  void aMassRewriteIsHeldOnEachDeviceAndUndoneByThePrintedCommand(LocalCluster cluster)
+      throws IOException {
+    String namespace = "sync-" + UUID.randomUUID();
+    try (Skerry admin = cluster.connect("admin")) {
+      admin
+          .cluster()
+          .createNamespace(NamespaceSpec.of(namespace).withDefaultRole(NamespaceRole.WRITER));
+    }
+    remote = "/" + namespace + "/team";
+    for (int i = 0; i < 6; i++) {
+      write("a/" + i, "file " + i);
+    }
+    run("sync a @");
+    run("sync b @");
+    for (int i = 0; i < 6; i++) {
+      Files.write(home.resolve("a/" + i), Contents.of(i, 1_000));
+    }
+    assertFalse(fails(1, "sync a @", "encrypted locally").err().contains("skerry undo"));
+    for (int i = 0; i < 3; i++) {
+      Files.move(home.resolve("a/" + i), home.resolve("a/" + i + ".locked"));
+    }
+    assertEquals(1, fails(1, "sync a @", "skerry sync confirm").errorLines().size());
+    assertEquals("file 0", run("cat @/0"));
+    run("sync confirm a");
+
+    String held = fails(1, "sync b @", "encrypted remotely").err();
+    assertEquals("file 5", read("b/5"));
+    run(held.replaceFirst("(?s).*skerry (undo [^)]*)\\).*", "$1") + " --yes");
+    for (String folder : List.of("a", "b")) {
+      run("sync " + folder + " @");
+      for (int i = 0; i < 6; i++) {
+        assertEquals("file " + i, read(folder + "/" + i));
+        assertFalse(exists(folder + "/" + i + ".locked"));
+      }
+    }
   }
 
   @Test

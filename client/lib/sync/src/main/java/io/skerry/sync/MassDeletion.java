@@ -1,7 +1,7 @@
 package io.skerry.sync;
 
-/// What a single pass does with a mass deletion. CONFIRM and RESTORE apply to the deletions that
-/// have been reported or, if there are none, to those that the pass finds.
+/// What a single pass does with a mass deletion or rewrite. CONFIRM and RESTORE apply to the
+/// changes that have been reported or, if there are none, to those that the pass finds.
 public enum MassDeletion {
   HOLD,
   CONFIRM,

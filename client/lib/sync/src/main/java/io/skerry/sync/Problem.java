@@ -12,7 +12,7 @@ public record Problem(String path, Kind kind, String message, long bytes) {
     BUSY,
     /// A conflict awaits the user's decision.
     CONFLICT,
-    /// A mass deletion awaits confirmation.
+    /// A mass deletion, or a mass rewrite with data that looks encrypted, awaits confirmation.
     DELETION,
     /// The upload of an entry awaits confirmation, because someone else has removed its ignore
     /// rule.

@@ -128,9 +128,11 @@ final class Rounds implements Closeable {
     List<Problem> held =
         problems.stream().filter(it -> it.kind() == Problem.Kind.DELETION).toList();
     if (!held.isEmpty()) {
-      return "a mass deletion is held back ("
+      return "a mass deletion or rewrite is held back ("
           + held.get(0).path()
           + (held.size() > 1 ? " and " + (held.size() - 1) + " more" : "")
+          + ": "
+          + held.get(0).message()
           + "); carry it out with skerry mirror confirm, or undo it with skerry mirror confirm"
           + " --restore";
     }
@@ -179,9 +181,9 @@ final class Rounds implements Closeable {
       throw new IOException("the decision was applied, but " + describe(failures(report)));
     }
     return restore
-        ? "restored the files whose deletion was held back; recover any that were deleted before"
+        ? "restored the files whose change was held back; recover any that were changed before"
             + " the hold with skerry versions, trash or snapshot"
-        : "deleted the files on the other side too";
+        : "made the changes on the other side too";
   }
 
   /// Makes the next round examine these paths again.

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /// Decides on a mass deletion.
 @Command(
     name = "confirm",
-    header = "Carry out or undo a mass deletion that a two-way link holds back.",
+    header = "Carry out or undo a mass deletion or rewrite that a two-way link holds back.",
     footer = {"  skerry mirror confirm data", "  skerry mirror confirm data --restore"})
 final class MirrorConfirm extends LinkSubcommand {
   @Option(names = "--restore", description = "Copy the files back instead of deleting them.")

@@ -77,7 +77,8 @@ public final class SyncCommand extends Subcommand {
 
   @Option(
       names = "--confirm-deletions",
-      description = "Carry out the mass deletion that was reported or, if none was, a new one.")
+      description =
+          "Carry out the mass deletion or rewrite that was reported or, if none was, a new one.")
   private boolean confirm;
 
   @Option(

@@ -12,16 +12,16 @@ import picocli.CommandLine.Parameters;
     header = "Approve or undo the changes that a sync has reported and held.",
     description = {
       "",
-      "Approves the reported mass deletion, and the upload of the reported files whose ignore rule"
-          + " someone else has removed. Anything that was held later is printed and needs another"
-          + " confirmation. Runs one pass with the settings of the last run."
+      "Approves the reported mass deletion or rewrite, and the upload of the reported files whose"
+          + " ignore rule someone else has removed. Anything that was held later is printed and"
+          + " needs another confirmation. Runs one pass with the settings of the last run."
     },
     footer = {
       "  skerry sync confirm notes                delete the files on the other side too",
       "  skerry sync confirm --restore notes      get them back"
     })
 public final class SyncConfirm extends FolderSubcommand {
-  @Option(names = "--restore", description = "Copy the deleted files back, and approve nothing.")
+  @Option(names = "--restore", description = "Copy the original files back, and approve nothing.")
   private boolean restore;
 
   @Option(names = "--json", description = "Print the summary as a JSON object.")

@@ -49,7 +49,7 @@ enum AlertKind {
     String title =
         switch (this) {
           case CONFLICT -> "conflict in " + name;
-          case DELETION -> "deletions in " + name + " await confirmation";
+          case DELETION -> "deletions or rewrites in " + name + " await confirmation";
           case EXPOSED -> "uploads from " + name + " await confirmation";
           case LOGIN -> "the login of " + job.selection().identity() + " is no longer valid";
           case FILE_ERROR -> "files in " + name + " are not synchronized";

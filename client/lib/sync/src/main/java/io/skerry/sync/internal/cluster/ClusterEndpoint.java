@@ -494,6 +494,15 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   @Override
+  public Optional<String> undoCommand(List<String> paths) throws IOException {
+    try {
+      return UndoAdvice.command(tree().files().activity(), root, paths);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofEntry(e);
+    }
+  }
+
+  @Override
   public Sink create(String path, Entry expected, Attributes attributes, String tag)
       throws IOException {
     return new ClusterSink(tree(), path, expected, attributes, tag);

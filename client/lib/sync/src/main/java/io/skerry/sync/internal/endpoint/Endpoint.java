@@ -2,6 +2,7 @@ package io.skerry.sync.internal.endpoint;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,21 @@ public interface Endpoint extends Closeable {
   /// permissions, so that a file that never stops growing can be copied. See [Source#newer].
   default Source openLatest(String path, Entry expected) throws IOException {
     return open(path, expected);
+  }
+
+  /// Returns up to `length` bytes from the start of a file that [#openLatest] accepts.
+  default byte[] readStart(String path, Entry expected, int length) throws IOException {
+    try (Source source = openLatest(path, expected);
+        InputStream in = source.read(0, Math.min(length, expected.size()))) {
+      return in.readNBytes(length);
+    }
+  }
+
+  /// Returns the command that reverses the latest changes to some files, if the tree records them.
+  ///
+  /// @param paths not empty; the command covers the device that last changed the first one
+  default Optional<String> undoCommand(List<String> paths) throws IOException {
+    return Optional.empty();
   }
 
   /// Prepares to open a few hundred small files, which may save requests. A file's error is

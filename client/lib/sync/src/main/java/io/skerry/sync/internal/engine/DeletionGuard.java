@@ -16,8 +16,12 @@ import java.util.function.Predicate;
 
 /// Holds mass deletions until the user decides: deleting or emptying all of at least 3 files at
 /// once, or more than half and at least 20 of them within an hour. Files that are already held, and
-/// the [routine work of repositories][RepositoryWork], do not count.
+/// the [routine work of repositories][RepositoryWork], do not count. Holds the [mass
+/// rewrites][RewriteGuard] in the same way.
 final class DeletionGuard {
+  /// Ends the message of a held change.
+  static final String WAITING = "; waiting for confirmation";
+
   private static final String GROUP = "deletion-guard";
   private static final String WINDOW = "window";
 
@@ -73,16 +77,21 @@ final class DeletionGuard {
             && step.expected().size() > 0);
   }
 
-  /// Returns the steps to execute, and reports the deletions that are held.
-  List<Step> filter(List<Step> steps) throws IOException {
-    List<Step> destructive = steps.stream().filter(DeletionGuard::isDestructive).toList();
+  /// Returns the steps to execute, and reports those that are held.
+  ///
+  /// @param rewrites the steps of a mass rewrite, by path
+  List<Step> filter(List<Step> steps, Map<String, RewriteGuard.Hold> rewrites) throws IOException {
+    Predicate<Step> guarded = step -> isDestructive(step) || rewrites.containsKey(step.path());
+    List<Step> destructive = steps.stream().filter(guarded).toList();
     repositories.observe(steps);
     if (destructive.isEmpty()) {
       return steps;
     }
-    Set<String> stopped = stopped(destructive);
+    Set<String> stopped =
+        stopped(destructive.stream().filter(step -> !rewrites.containsKey(step.path())).toList());
+    stopped.addAll(rewrites.keySet());
     held.addAll(stopped);
-    Predicate<Step> decided = isDecided();
+    Predicate<Step> decided = isDecided(rewrites);
     Set<String> waiting = new HashSet<>();
     Set<String> restored = new HashSet<>();
     for (Step step : destructive) {
@@ -94,13 +103,13 @@ final class DeletionGuard {
     }
     List<Step> allowed = new ArrayList<>();
     for (Step step : steps) {
-      if (isDestructive(step) && restored.contains(step.path())) {
+      if (guarded.test(step) && restored.contains(step.path())) {
         tracker.revisit(step.path());
         if (decided.test(step)) {
           allowed.add(undo(step));
         }
-      } else if (isDestructive(step) && waiting.contains(step.path())) {
-        tracker.problem(problem(step));
+      } else if (guarded.test(step) && waiting.contains(step.path())) {
+        tracker.problem(problem(step, rewrites));
       } else {
         allowed.add(step);
       }
@@ -108,11 +117,15 @@ final class DeletionGuard {
     return allowed;
   }
 
-  private Predicate<Step> isDecided() {
+  private Predicate<Step> isDecided(Map<String, RewriteGuard.Hold> rewrites) {
     boolean inAdvance =
         mode.decidesInAdvance()
             && holds.byPath().values().stream().noneMatch(it -> it.kind() == Problem.Kind.DELETION);
-    return step -> inAdvance || (mode.decides() && holds.wasReported(problem(step)));
+    return step -> {
+      RewriteGuard.Hold rewrite = rewrites.get(step.path());
+      Problem problem = problem(rewrite == null ? step : rewrite.original(), rewrites);
+      return inAdvance || (mode.decides() && holds.wasReported(problem));
+    };
   }
 
   /// Returns the paths of the steps that need a decision.
@@ -210,13 +223,16 @@ final class DeletionGuard {
             fields[4]);
   }
 
-  private static Problem problem(Step step) {
+  private static Problem problem(Step step, Map<String, RewriteGuard.Hold> rewrites) {
+    RewriteGuard.Hold rewrite = rewrites.get(step.path());
+    if (rewrite != null) {
+      return new Problem(step.path(), Problem.Kind.DELETION, rewrite.message(), 0);
+    }
     String message =
         (step.kind() == Step.Kind.DELETE ? "deleted" : "emptied")
             + (step.target() == Side.LOCAL ? " remotely" : " locally")
             + (CopiedRoot.isMissing(step) ? ", or lost when the folder was copied" : "");
-    return new Problem(
-        step.path(), Problem.Kind.DELETION, message + "; waiting for confirmation", 0);
+    return new Problem(step.path(), Problem.Kind.DELETION, message + WAITING, 0);
   }
 
   private Step undo(Step step) {
@@ -228,6 +244,7 @@ final class DeletionGuard {
         step.kind() == Step.Kind.COPY
             && step.source().isFile()
             && pair.options().direction().modifies(emptied);
-    return new Step(copies ? Step.Kind.COPY : Step.Kind.FORGET, emptied, step.item());
+    Step.Kind back = step.expected().isAbsent() ? Step.Kind.DELETE : Step.Kind.COPY;
+    return new Step(copies ? back : Step.Kind.FORGET, emptied, step.item());
   }
 }

@@ -23,6 +23,7 @@ record PairContext(
     SyncOptions options,
     CancellableParallel parallel,
     OpenFiles openFiles,
+    ContentSampler sampler,
     List<RollbackGuard> guards) {
   /// Concurrent requests that hide the latency of a network.
   static final int NETWORK_THREADS = 16;
@@ -40,6 +41,7 @@ record PairContext(
         options,
         parallel,
         new OpenFiles(local, System::nanoTime),
+        new ContentSampler(),
         List.of(
             new RollbackGuard(Side.LOCAL, local, state),
             new RollbackGuard(Side.REMOTE, remote, state)));
@@ -79,7 +81,7 @@ record PairContext(
 
   /// Returns a pair that neither checks nor stores positions.
   PairContext withoutGuards() {
-    return new PairContext(local, remote, state, options, parallel, openFiles, List.of());
+    return new PairContext(local, remote, state, options, parallel, openFiles, sampler, List.of());
   }
 
   void flush() throws IOException {

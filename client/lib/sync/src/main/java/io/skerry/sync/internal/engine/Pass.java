@@ -53,6 +53,7 @@ final class Pass {
   private final ConflictResolver conflicts;
   private final Holds holds;
   private final DeletionGuard guard;
+  private final RewriteGuard rewrites;
   private final ExposureGuard exposure;
   private final Rebinder rebinder;
   private final RewrittenFiles rewritten;
@@ -118,6 +119,7 @@ final class Pass {
     conflicts = new ConflictResolver(pair, tracker, reader, derivations, access);
     holds = new Holds(pair);
     guard = new DeletionGuard(pair, tracker, mode, holds, access);
+    rewrites = new RewriteGuard(pair, tracker, holds, mode);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
     rebinder = new Rebinder(pair, tracker, reader, restrictions);
     rewritten = new RewrittenFiles(pair, tracker);
@@ -303,13 +305,16 @@ final class Pass {
   /// A rename that must be repeated as copies and deletions is not a mass deletion.
   private List<Step> guardDeletions(List<Step> planned, Map<Side, MoveGuard> moves)
       throws IOException {
+    Map<String, RewriteGuard.Hold> encrypted = rewrites.judge(planned);
     List<Step> moved = new ArrayList<>();
     List<Step> others = new ArrayList<>();
     for (Step step : planned) {
       MoveGuard side = moves.get(step.target());
-      (side != null && side.completesMove(step) ? moved : others).add(step);
+      boolean renames =
+          side != null && !encrypted.containsKey(step.path()) && side.completesMove(step);
+      (renames ? moved : others).add(step);
     }
-    List<Step> steps = new ArrayList<>(guard.filter(others));
+    List<Step> steps = new ArrayList<>(guard.filter(others, encrypted));
     steps.addAll(moved);
     return steps;
   }
@@ -427,6 +432,7 @@ final class Pass {
   private List<Move> confirmed(List<Move> planned) throws IOException {
     List<Move> moves = new ArrayList<>();
     Set<Move> refused = new HashSet<>(CommandFiles.refused(pair, planned));
+    refused.addAll(rewrites.encrypting(planned));
     for (Move move : planned) {
       if (!refused.contains(move) && isSettled(move) && reader.confirms(move) && !needsCopy(move)) {
         moves.add(move);

@@ -208,6 +208,14 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
         .toList();
   }
 
+  /// Is no call of its own, so that it does not shift the faults that tests inject.
+  @Override
+  public byte[] readStart(String path, Entry expected, int length) throws IOException {
+    require(expected.isFile() && tree.entry(path).sameVersion(expected), path);
+    String content = tree.read(path);
+    return content.substring(0, Math.min(length, content.length())).getBytes(ISO_8859_1);
+  }
+
   @Override
   public Source open(String path, Entry expected) throws IOException {
     enter("open", path);
