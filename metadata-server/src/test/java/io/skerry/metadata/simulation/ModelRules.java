@@ -6,6 +6,7 @@ import static io.skerry.proto.types.ErrorCode.NO_SUCH_DEVICE;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.SYMBOLIC_LINK_LOOP;
 
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
@@ -53,6 +54,16 @@ final class ModelRules {
         .allMatch(child ->
             (owns(caller, node) || (isAllowed(caller, node, 7) && (!sticky || owns(caller, child))))
                 && mayEmpty(caller, child));
+  }
+
+  /// Returns whether the caller may permanently delete anybody's files. Alice owns the namespace.
+  static boolean purgesAll(Caller caller) {
+    return caller.superuser() || caller.uid() == MetadataFixture.ALICE.uid();
+  }
+
+  static boolean ownsTree(Caller caller, ModelNode node) {
+    return owns(caller, node)
+        && node.children.values().stream().allMatch(child -> ownsTree(caller, child));
   }
 
   static int modeAfterWrite(Caller caller, ModelNode node) {

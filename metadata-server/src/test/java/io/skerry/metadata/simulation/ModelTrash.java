@@ -139,7 +139,7 @@ final class ModelTrash {
     ModelRules.check(!moves || ModelRules.isAllowed(c.caller(), node, 2), PERMISSION_DENIED);
     // The model has no successors, which can restrict only entries with another owner's files.
     ModelRules.check(
-        ownsTree(c.caller(), node)
+        ModelRules.ownsTree(c.caller(), node)
             || !(outcome instanceof Outcome.Rejected it && it.code() == PERMISSION_DENIED),
         PERMISSION_DENIED);
     ModelQuotas.requireReassignable(node, location.directory().quota, outcome);
@@ -149,11 +149,6 @@ final class ModelTrash {
     if (moves) {
       onAccessChanged(node); // after linking, because the former parent may be gone
     }
-  }
-
-  private static boolean ownsTree(Caller caller, ModelNode node) {
-    return ModelRules.owns(caller, node)
-        && node.children.values().stream().allMatch(child -> ownsTree(caller, child));
   }
 
   /// Marks a child of a deleted directory, and its descendants, as deleted.
@@ -199,7 +194,14 @@ final class ModelTrash {
             .distinct()
             .filter(entryId -> entry(entryId).filter(it -> mayEmpty(c.caller(), it)).isPresent())
             .toList();
-    assertEquals(deletable.size(), ModelTree.requireSuccess(outcome).ids().get(0));
+    long purged = ModelTree.requireSuccess(outcome).ids().get(0);
+    // The model has no versions, which can keep the directory of a user who does not purge all.
+    if (purged == 0
+        && !ModelRules.purgesAll(c.caller())
+        && deletable.stream().allMatch(it -> entry(it).orElseThrow().node.isDirectory())) {
+      return;
+    }
+    assertEquals(deletable.size(), purged);
     deletable.forEach(this::remove);
   }
 
@@ -207,6 +209,7 @@ final class ModelTrash {
     ModelNode node = entry.node;
     boolean remover = caller.superuser() || caller.uid() == entry.uid;
     return canAccess(caller, entry)
+        && (ModelRules.purgesAll(caller) || ModelRules.ownsTree(caller, node))
         && (node.children.isEmpty() || (remover && ModelRules.isAllowed(caller, node, 3)));
   }
 

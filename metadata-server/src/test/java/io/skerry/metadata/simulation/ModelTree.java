@@ -376,6 +376,16 @@ final class ModelTree {
   }
 
   private void deleteTree(DeleteTree c, Outcome outcome) {
+    if (c.skipTrash() && !ModelRules.purgesAll(c.caller())) {
+      ModelWalk.Location target = paths.locate(c.caller(), c.target(), INVALID_ARGUMENT);
+      for (ModelNode node : target.node().stream().toList()) {
+        ModelRules.checkRemovable(c.caller(), target.directory(), node);
+        // The model has no versions, which can keep a directory.
+        boolean kept =
+            node.isDirectory() && errorOf(outcome).equals(Optional.of(PERMISSION_DENIED));
+        ModelRules.check(ModelRules.ownsTree(c.caller(), node) && !kept, PERMISSION_DENIED);
+      }
+    }
     ModelWalk.Location location = remove(c.caller(), c.target(), Optional.empty());
     if (!c.skipTrash()) {
       trash.onUnlink(c.caller(), c.nowNanos(), location, outcome);

@@ -6,7 +6,6 @@ import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.command.gc.ExpireTrash;
 import io.skerry.metadata.rules.permission.Caller;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +23,9 @@ final class RandomTrash {
 
   NamespaceCommand next(long now, Caller caller, RandomTargets targets) {
     if (random.nextInt(4) == 0) {
-      List<Long> entryIds = new ArrayList<>(List.of(entryId(), entryId()));
+      // The outcome does not say which entries the model's missing versions have kept.
+      List<Long> entryIds =
+          ModelRules.purgesAll(caller) ? List.of(entryId(), entryId()) : List.of(entryId());
       if (random.nextInt(10) == 0) {
         entryIds = Collections.nCopies(EmptyTrash.MAX_ENTRIES + 1, entryId());
       }

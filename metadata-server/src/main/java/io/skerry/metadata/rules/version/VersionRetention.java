@@ -20,8 +20,10 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.VersionPolicy;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -77,16 +79,17 @@ public final class VersionRetention {
             .filter(version -> !version.isPermanent() && version.names().contains(name))
             .map(FileVersion::author);
     int count = policy(state, namespace).count();
-    state.scanAll(RestorePointIndex.byAuthor(namespace, name)).stream()
-        .collect(
-            Collectors.groupingBy(RestorePointIndex::toAuthor, TreeMap::new, Collectors.toList()))
-        .forEach((author, entries) ->
-            thin(
-                name,
-                currentAuthor.equals(Optional.of(author))
-                    ? entries.subList(1, entries.size())
-                    : entries,
-                count));
+    Map<Integer, List<RestorePointIndex>> byAuthor = new TreeMap<>();
+    for (RestorePointIndex entry : state.scanAll(RestorePointIndex.byAuthor(namespace, name))) {
+      byAuthor.computeIfAbsent(entry.toAuthor(), _ -> new ArrayList<>()).add(entry);
+    }
+    byAuthor.forEach((author, entries) ->
+        thin(
+            name,
+            currentAuthor.equals(Optional.of(author))
+                ? entries.subList(1, entries.size())
+                : entries,
+            count));
   }
 
   /// Like [#trim(VersionName)], after one version of an author was added. An exact bound stops the

@@ -20,6 +20,7 @@ import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +87,7 @@ final class TrashReclamationTest {
     }
     assertEquals("done", write("q/d", 600));
     assertEquals(List.of("/q/c"), trash.list(ALICE, ""));
-    files.assertHistory(ALICE, "q/a", 300);
+    files.assertHistory(ALICE, "q/a"); // its version counts toward the quota too
   }
 
   @ParameterizedTest
@@ -125,6 +126,7 @@ final class TrashReclamationTest {
     files.save("newer", 100);
     trash.remove(ALICE, "tree");
     trash.remove(ALICE, "newer");
+    fixture.advance(Duration.ofDays(8));
     limit(false, 1_000, 0);
     ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).getFirst();
     ClientCommand commit =

@@ -184,7 +184,7 @@ class SnapshotCommandsTest {
     fixture.runOk(create(ALICE, "a"));
     set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1));
     maintainAt(0);
-    fixture.runOk(new RenameSnapshot(ALICE, NAMESPACE, snapshots().getLast().name(), B));
+    fixture.runOk(new RenameSnapshot(ADMIN, NAMESPACE, snapshots().getLast().name(), B));
     maintainAt(24);
     fixture.runOk(lock(ADMIN, snapshots().getLast().name(), 100));
     maintainAt(48);

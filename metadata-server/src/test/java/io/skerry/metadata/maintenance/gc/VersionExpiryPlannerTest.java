@@ -59,9 +59,13 @@ final class VersionExpiryPlannerTest {
   void evictionWaitsForReclamationAndStopsAtTheLimit() {
     files.save("f", 100, 101, 102, 103);
     files.set(NamespaceSettings.of(NamespaceSetting.HISTORY_BYTES, 250L));
-    enforce(Optional.empty());
+    Instant now = Instant.ofEpochSecond(0, fixture.tick());
+    enforce(Optional.of(now.plus(Duration.ofDays(6))));
+    files.assertHistory(ALICE, "f", 103, 102, 101, 100);
+
+    enforce(Optional.of(now.plus(Duration.ofDays(8))));
     files.settle();
-    enforce(Optional.empty());
+    enforce(Optional.of(now.plus(Duration.ofDays(8))));
     files.assertHistory(ALICE, "f", 103, 102, 101);
   }
 

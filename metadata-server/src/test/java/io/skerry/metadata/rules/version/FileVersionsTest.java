@@ -243,7 +243,8 @@ final class FileVersionsTest {
   void purgingAFormerNameSparesADirectoryThatTheCallerCannotWrite() {
     makeDirectories();
     fixture.mkdir(ADMIN, "s", 0777);
-    files.save("s/f", 1, 2);
+    files.save(BOB, "s/f", 1);
+    files.save(BOB, "s/f", 2);
     files.move("s/f", "d/f");
     files.delete("d/f", false);
     files.run(BOB, new PurgeVersions(BOB, at("s/f")));
@@ -256,7 +257,7 @@ final class FileVersionsTest {
     fixture.mkdir(ALICE, "s/d", 0755);
     files.save("s/d/f", 1, 2);
     files.delete("s/d/f", false);
-    files.run(BOB, new DeleteTree(fixture.tick(), BOB, at("s/d"), true));
+    files.run(BOB, new DeleteTree(fixture.tick(), BOB, at("s/d"), false));
     for (int i = 0; i < 20; i++) {
       fixture.mkdir(BOB, "s/d", 0755);
       files.save(BOB, "s/d/g", 3);
