@@ -101,7 +101,7 @@ csi:
   externalSecret: ""
   # Secrets in the release's namespace that storage classes and static volumes may name.
   secrets: []
-  # Fixed. Retain keeps the directory of a deleted claim.
+  # Fixed. The files of a deleted claim stay for a week with Delete, and until you delete them with Retain.
   reclaimPolicy: Delete
   kubeletDir: /var/lib/kubelet
   sidecars:
@@ -118,10 +118,14 @@ csi:
   tolerations: [{operator: Exists}]
 
 backup:
-  # The interval of metadata backups, such as 1d, or "off". If empty, the chart leaves the schedule alone.
+  # The interval of backups, such as 1d, or "off". If empty, the chart leaves the schedule alone.
   every: ""
   keep: 7
-  # A ReadWriteMany claim for the backups. Without one, they are on the volumes of the metadata servers.
+  # The name that you gave to skerry store add.
+  store: ""
+  # Instead of a store: save no file data.
+  metadataOnly: false
+  # A ReadWriteMany claim for metadata backups. Without one, they are on the volumes of the metadata servers.
   existingClaim: ""
 
 # For the Prometheus Operator. The pods also carry prometheus.io annotations.

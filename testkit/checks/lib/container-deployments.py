@@ -189,7 +189,7 @@ class HelmScenario:
         print("helm: unsupported changes are refused")
 
     def roll(self):
-        self.helm({"metadata.config.nodeOutTimeout": "20m", "backup.every": "1d"})
+        self.helm({"metadata.config.nodeOutTimeout": "20m", "backup.every": "1d", "backup.metadataOnly": "true"})
         self.await_ready()
         server = self.container("fs-metadata-0", "server")
         server.shell("grep -x 'nodeOutTimeout: 20m' conf/metadata.yaml")

@@ -30,7 +30,12 @@ spec:
               {{- if eq .Values.backup.every "off" }}
               skerry backup schedule --off
               {{- else if .Values.backup.every }}
-              skerry backup schedule --every {{ .Values.backup.every }} --keep {{ .Values.backup.keep }}
+              {{- if eq (empty .Values.backup.store) (not .Values.backup.metadataOnly) }}
+              {{- fail "backup.every needs either backup.store, or backup.metadataOnly for backups without file data" }}
+              {{- end }}
+              # The pod keeps running, so that a missing store can be added in it.
+              until skerry backup schedule --every {{ .Values.backup.every }} --keep {{ .Values.backup.keep }} \
+                {{ if .Values.backup.store }}--store {{ .Values.backup.store }}{{ else }}--metadata-only{{ end }}; do sleep 10; done
               {{- end }}
               touch /tmp/ready
               while sleep 1d; do skerry enroll admin --metadata $METADATA_SERVERS || true; done

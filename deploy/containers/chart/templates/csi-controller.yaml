@@ -115,8 +115,7 @@ spec:
             - |
               umask 077
               skerry enroll admin --metadata $METADATA_SERVERS
-              skerry csi authorize /kubernetes --replace --replicas {{ min 3 .Values.storage.replicas }} \
-                >/run/credential/credential
+              skerry csi authorize /kubernetes --replace >/run/credential/credential
           envFrom:
             - configMapRef: {name: {{ .Release.Name }}-servers}
           resources:

@@ -176,7 +176,9 @@ class Installation:
     def rotate_master_key(self):
         key = self.root / "keys/master.key"
         self.admin.once("key", "add", key)
-        self.admin("key", "rotate", "--master", accept="already")
+        saved = self.root / "saved.key"
+        saved.write_bytes(key.read_bytes())
+        self.admin("key", "rotate", "--master", "--saved-key", saved, accept="already")
 
     def rotate(self, option):
         """Ends the overlap of the previous rotation, and begins the next."""

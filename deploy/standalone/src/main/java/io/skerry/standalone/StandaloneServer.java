@@ -149,6 +149,9 @@ public final class StandaloneServer implements AutoCloseable {
         MetadataServer.start(
             MetadataConfig.read(layout.config(node)), InstantSource.system(), failure::complete);
     running.push(server);
+    if (!layout.readOrFail().demo()) {
+      server.whenRestoreIsFinalized(this::endRehearsal);
+    }
     Thread.ofPlatform()
         .daemon()
         .name("metadata-monitor")
@@ -161,6 +164,15 @@ public final class StandaloneServer implements AutoCloseable {
             onFailure.accept(node.name() + ": " + Daemon.describe(cause));
           }
         });
+  }
+
+  /// A finalized restore has taken the place of the original.
+  private void endRehearsal() {
+    try {
+      layout.setDisposable(false);
+    } catch (IOException e) {
+      LOG.warn("cannot protect the directory from skerry dev wipe", e);
+    }
   }
 
   private void startStorage(LocalNode node) throws StartRefusedException {

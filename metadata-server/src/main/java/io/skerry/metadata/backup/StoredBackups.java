@@ -62,6 +62,13 @@ public final class StoredBackups {
         .toList();
   }
 
+  /// Like [#list], without the backups that the cluster retains in this store.
+  public List<BackupKey> listExcept(List<Backup> retained, int storeId) throws StoreException {
+    List<BackupKey> known =
+        retained.stream().filter(it -> it.store() == storeId).map(StoredBackups::keyOf).toList();
+    return list().stream().filter(key -> !known.contains(key)).toList();
+  }
+
   /// @throws IOException with a user-facing message, if the manifest is missing or corrupt
   public BackupManifest manifest(BackupKey key) throws IOException {
     return BackupManifest.decode(key, store.get(key.manifest()));

@@ -47,6 +47,7 @@ final class NamespaceRows {
         .setMode(r.mode())
         .setGroup(r.group())
         .setReplicas(r.policy().replicas())
+        .setAutoReplicas(r.autoReplicas())
         .setMinReplicas(r.policy().minReplicas())
         .setMinSites(r.policy().minSites() > 1 ? r.policy().minSites() : 0)
         .setBlockBytes(r.policy().blockBytes())
@@ -126,7 +127,8 @@ final class NamespaceRows {
         r.getCacheSitesList(),
         replicaSchedule(r.getReplicaScheduleList()),
         formerPolicies(r),
-        new Namespace.RateLimits(r.getMaxOperations(), r.getMaxBandwidth()));
+        new Namespace.RateLimits(r.getMaxOperations(), r.getMaxBandwidth()),
+        r.getAutoReplicas());
   }
 
   private static Namespace.FormerPolicies formerPolicies(NamespaceRow r) {

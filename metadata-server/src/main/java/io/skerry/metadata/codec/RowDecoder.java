@@ -505,7 +505,8 @@ final class RowDecoder {
             ? Optional.empty()
             : Optional.of(new Token.Use(r.getUsedBy().toByteArray(), r.getUsedAtMillis())),
         r.getMacVersion(),
-        TokenRows.terms(r.getTerms()));
+        TokenRows.terms(r.getTerms()),
+        TokenRows.grant(r));
   }
 
   private static Row credential(CredentialRow r) {
@@ -540,6 +541,7 @@ final class RowDecoder {
         r.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
             .toList(),
-        r.getLinkDeleted());
+        r.getLinkDeleted(),
+        r.getLaterNamespacesFrom());
   }
 }

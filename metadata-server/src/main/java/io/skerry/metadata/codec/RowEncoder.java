@@ -539,6 +539,7 @@ final class RowEncoder {
         .addAllGroups(r.groups())
         .setRevokedAtMillis(r.revokedAtMillis())
         .setLinkDeleted(r.linkDeleted())
+        .setLaterNamespacesFrom(r.laterNamespacesFrom())
         .addAllImpersonationRanges(r.impersonatedUids().stream().map(RowEncoder::range).toList())
         .build();
   }

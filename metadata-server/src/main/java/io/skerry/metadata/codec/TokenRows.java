@@ -9,6 +9,7 @@ import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
+import io.skerry.metadata.model.cluster.MirrorGrant;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.stored.CredentialRow;
@@ -46,6 +47,10 @@ final class TokenRows {
             .setSite(r.location().site())
             .setRack(r.location().rack())
             .setExpiresAtMillis(r.expiresAtMillis());
+    row.setLaterNamespacesFrom(r.grant().laterNamespacesFrom());
+    r.grant()
+        .sponsor()
+        .ifPresent(it -> row.setSponsorNamespace(it.namespace()).setSponsorLink(it.linkId()));
     if (!r.terms().equals(CredentialTerms.NONE)) {
       row.setTerms(message(r.terms()));
     }
@@ -53,6 +58,13 @@ final class TokenRows {
         .ifPresent(
             use -> row.setUsedBy(ByteString.copyFrom(use.key())).setUsedAtMillis(use.atMillis()));
     return row.build();
+  }
+
+  static MirrorGrant grant(TokenRow r) {
+    return new MirrorGrant(
+        r.getLaterNamespacesFrom(),
+        Optional.of(new MirrorGrant.Sponsor(r.getSponsorNamespace(), r.getSponsorLink()))
+            .filter(it -> it.namespace() != 0));
   }
 
   private static CredentialTermsRow message(CredentialTerms r) {

@@ -81,7 +81,8 @@ public final class HealthCheck {
   /// The findings of the tasks that depend on other systems.
   public record External(
       Supplier<Optional<HealthProblem>> backupProblem,
-      Supplier<Optional<HealthNotice>> providerWarning) {}
+      Supplier<Optional<HealthNotice>> providerWarning,
+      Supplier<List<StoreStatus>> ownStores) {}
 
   /// The result of a health check.
   ///
@@ -245,7 +246,14 @@ public final class HealthCheck {
 
   private ProtectionReport protectionReport(RootGroupSnapshot snapshot, List<NamespaceData> data) {
     long interval = groups.root().readApplied(it -> it.counter(Counter.Kind.BACKUP_INTERVAL, 0));
-    return new ProtectionReport(snapshot, data, Duration.ofSeconds(interval), clock.instant());
+    Set<Integer> onOwnDisk =
+        Stream.concat(Stream.of(external.ownStores().get()), storeReports().values().stream())
+            .flatMap(List::stream)
+            .filter(StoreStatus::onOwnDisk)
+            .map(StoreStatus::store)
+            .collect(Collectors.toSet());
+    return new ProtectionReport(
+        snapshot, data, onOwnDisk, Duration.ofSeconds(interval), clock.instant());
   }
 
   private Map<Subject, List<StoreStatus>> storeReports() {

@@ -16,15 +16,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Determines what would be lost with the cluster, and which command prevents that.
 ///
+/// @param ownDiskStores the IDs of the stores that would be lost with a server
 /// @param backupInterval the time between scheduled backups; zero without a schedule
 record ProtectionReport(
     RootGroupSnapshot snapshot,
     List<NamespaceData> namespaces,
+    Set<Integer> ownDiskStores,
     Duration backupInterval,
     Instant now) {
   /// A daily backup may take half a day before it counts as old.
@@ -82,8 +85,16 @@ record ProtectionReport(
   }
 
   private String whyNoBackup() {
+    Optional<ExternalStore> onOwnDisk =
+        snapshot.backups().stream()
+            .filter(it -> ownDiskStores.contains(it.store()))
+            .flatMap(it -> snapshot.store(it.store()).stream())
+            .findFirst();
     if (storeBackups().findAny().isPresent()) {
       return "the first backup with file data has not finished";
+    } else if (onOwnDisk.isPresent()) {
+      return "the backups in store %s are on a server's own disk, and would be lost with it"
+          .formatted(onOwnDisk.get().name());
     } else if (snapshot.backups().stream().anyMatch(it -> it.phase() == Backup.Phase.DAMAGED)) {
       return "every backup with file data is damaged; see skerry backup list";
     } else if (snapshot.backups().stream().anyMatch(Backup::complete)) {
@@ -96,7 +107,8 @@ record ProtectionReport(
 
   private String operatorAction() {
     Optional<Backup> newest = storeBackups().findFirst();
-    List<ExternalStore> stores = snapshot.stores();
+    List<ExternalStore> stores =
+        snapshot.stores().stream().filter(it -> !ownDiskStores.contains(it.id())).toList();
     String name =
         newest
             .map(it -> store(it).name())
@@ -112,10 +124,10 @@ record ProtectionReport(
         + (snapshot.isRestorePending() ? "  # never in a rehearsal" : "");
   }
 
-  /// Returns the backups in stores, newest first.
+  /// Returns the backups that would survive the servers, newest first.
   private Stream<Backup> storeBackups() {
     return snapshot.backups().reversed().stream()
-        .filter(it -> it.phase() != Backup.Phase.DAMAGED)
+        .filter(it -> it.phase() != Backup.Phase.DAMAGED && !ownDiskStores.contains(it.store()))
         .filter(it -> snapshot.store(it.store()).filter(store -> !store.removed()).isPresent());
   }
 

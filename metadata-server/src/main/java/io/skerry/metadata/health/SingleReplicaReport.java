@@ -7,6 +7,8 @@ import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /// Warns of the namespaces that rely on one replica, with one warning for each cause.
 record SingleReplicaReport(List<Namespace> namespaces) {
@@ -14,7 +16,18 @@ record SingleReplicaReport(List<Namespace> namespaces) {
 
   List<HealthNotice> warnings() {
     List<HealthNotice> warnings = new ArrayList<>();
-    List<Namespace> stored = namespaces.stream().filter(it -> it.policy().replicas() == 1).toList();
+    Map<Boolean, List<Namespace>> byGrowth =
+        namespaces.stream()
+            .filter(it -> it.policy().replicas() == 1)
+            .collect(Collectors.partitioningBy(Namespace::autoReplicas));
+    List<Namespace> growing = byGrowth.getOrDefault(true, List.of());
+    if (!growing.isEmpty()) {
+      String text =
+          (growing.size() == 1 ? "has" : "have")
+              + " one replica; add storage nodes with room for another";
+      warnings.add(notice(NoticeCode.SINGLE_DATA_REPLICA, growing, text));
+    }
+    List<Namespace> stored = byGrowth.getOrDefault(false, List.of());
     if (!stored.isEmpty()) {
       boolean anySite = stored.stream().allMatch(it -> it.policy().sites().isUnconstrained());
       String text =

@@ -30,6 +30,7 @@ import io.skerry.metadata.maintenance.rekey.MacRotationMonitor;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.relocation.RelocationTasks;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
+import io.skerry.metadata.maintenance.repair.ReplicaGrowthMonitor;
 import io.skerry.metadata.maintenance.repair.SiteRecoveryPoints;
 import io.skerry.metadata.maintenance.tiering.TieringTasks;
 import io.skerry.metadata.membership.HeartbeatTracker;
@@ -50,6 +51,7 @@ import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -114,6 +116,8 @@ public final class BackgroundTasks {
         "policy changes",
         () -> RelocationTasks.completeChanges(groups, rootCache));
     runner.every(
+        afterChanges(SECOND), "replica growth", new ReplicaGrowthMonitor(groups, rootCache)::step);
+    runner.every(
         whileLeading(groups.root(), SECOND), "stripes", new StripeMonitor(groups, rootCache)::step);
     triggerOnChange(
         groups.root(),
@@ -125,6 +129,18 @@ public final class BackgroundTasks {
                 afterChanges(SECOND),
                 "bootstrap",
                 () -> bootstrap(groups.root(), bootstrapMaterial, onBootstrapped))));
+  }
+
+  /// Completes a future once the cluster is known to have no restore that awaits finalization.
+  public void watchRestore(CompletableFuture<Void> finalized) {
+    PeriodicTaskRunner.Step check =
+        () -> {
+          RootGroupSnapshot rows = rootCache.current();
+          if (rows.cluster().isPresent() && !rows.isRestorePending()) {
+            finalized.complete(null);
+          }
+        };
+    triggerOnChange(groups.root(), runner.onTrigger(afterChanges(SECOND), "restore", check));
   }
 
   /// Starts peer heartbeats and the disk monitor.
@@ -211,8 +227,9 @@ public final class BackgroundTasks {
   public HealthCheck startHealth(
       HeartbeatTracker heartbeats,
       Supplier<Optional<HealthProblem>> backupProblem,
-      Supplier<Optional<HealthNotice>> providerWarning) {
-    var external = new HealthCheck.External(backupProblem, providerWarning);
+      Supplier<Optional<HealthNotice>> providerWarning,
+      StoreRegistry stores) {
+    var external = new HealthCheck.External(backupProblem, providerWarning, stores::status);
     HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, external, clock);
     runner.every(always(TEN_SECONDS), "repair progress", health::sampleRepairProgress);
     return health;

@@ -1,15 +1,18 @@
 package io.skerry.metadata.security;
 
 import io.skerry.daemon.tls.SecretFilePermissions;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// The master keys available to this server, loaded from a file with mode 0600 outside all data
@@ -58,7 +61,7 @@ public final class KeyStore {
               + ShellCommand.of("chmod 600 %s", file));
     }
     try {
-      return KeyStoreText.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+      return KeyStoreText.parse(SavedText.read(file));
     } catch (IllegalArgumentException e) {
       throw new IOException("master key file " + file + ": " + e.getMessage(), e);
     }
@@ -114,6 +117,28 @@ public final class KeyStore {
   /// Returns the names of all keys, newest last.
   public List<String> names() {
     return loaded.keys().stream().map(MasterKey::name).toList();
+  }
+
+  /// Returns why a copy of the file is no safeguard against its loss, or empty if it is one.
+  ///
+  /// @param copied the names of the keys in the copy
+  /// @param path the copy's real path; empty if it has none
+  public Optional<String> defectOfCopy(List<String> copied, String path) {
+    if (file.filter(it -> isInDirectoryOf(it, path)).isPresent()) {
+      return Optional.of("it is in the server's own key directory, and would be lost with it");
+    }
+    List<String> missing = names().stream().filter(it -> !copied.contains(it)).toList();
+    return missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of("it lacks master key " + String.join(", ", missing));
+  }
+
+  private static boolean isInDirectoryOf(Path own, String path) {
+    try {
+      return Objects.equals(own.toRealPath().getParent(), Path.of(path).getParent());
+    } catch (IOException | InvalidPathException e) {
+      return false;
+    }
   }
 
   /// Returns the most recently added key.

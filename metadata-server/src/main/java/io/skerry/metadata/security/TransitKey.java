@@ -1,6 +1,7 @@
 package io.skerry.metadata.security;
 
 import io.skerry.daemon.tls.SecretFilePermissions;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -157,7 +157,7 @@ final class TransitKey implements MasterKey {
         throw new IOException(
             "accessible to other users; run: " + ShellCommand.of("chmod 600 %s", file));
       }
-      return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+      return SavedText.read(file).strip();
     } catch (IOException e) {
       throw new KeyServiceException("token file " + file + " of " + name() + ": " + e, e);
     }
@@ -221,7 +221,7 @@ final class TransitKey implements MasterKey {
 
   private SSLContext sslContextTrusting(Path file) {
     try {
-      return TrustedCas.sslContext(Files.readString(file, StandardCharsets.ISO_8859_1));
+      return TrustedCas.sslContext(SavedText.read(file));
     } catch (IOException | GeneralSecurityException e) {
       throw new KeyServiceException("CA file " + file + " of " + name() + ": " + e, e);
     }

@@ -135,6 +135,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -177,6 +178,7 @@ public final class MetadataServer implements AutoCloseable {
   private final AtomicLong locationDigest = new AtomicLong();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
+  private final CompletableFuture<Void> restoreFinalized = new CompletableFuture<>();
   private Optional<HealthCheck> healthCheck = Optional.empty();
 
   private MetadataServer(MetadataConfig config, InstantSource clock) {
@@ -186,7 +188,12 @@ public final class MetadataServer implements AutoCloseable {
     this.auditLog = new AuditLog(config.dataDir().resolve("audit"), config.node(), clock);
     this.activity = new ActivityTracker(clock);
     this.stores =
-        register(new StoreRegistry(config.cluster(), Role.METADATA, config.storeCredentials()));
+        register(
+            new StoreRegistry(
+                config.cluster(),
+                Role.METADATA,
+                config.storeCredentials(),
+                List.of(config.dataDir())));
     LimitReporter reporter = new LimitReporter(register(serverMetrics));
     Machine machine = Machine.current();
     var limits = config.limits().resolve(machine.heapBytes() / 3, MAX_USER_REQUEST_BYTES);
@@ -215,6 +222,11 @@ public final class MetadataServer implements AutoCloseable {
       server.close();
       throw e;
     }
+  }
+
+  /// Runs an action once, as soon as the cluster has no restore that awaits finalization.
+  public void whenRestoreIsFinalized(Runnable action) {
+    var _ = restoreFinalized.thenRun(action);
   }
 
   /// Returns what would be lost with the cluster, according to this server's replicas.
@@ -261,7 +273,7 @@ public final class MetadataServer implements AutoCloseable {
     CapabilityIssuer issuer = capabilityIssuer(keys, leaderClock);
     Backups backups = startBackups(state, keys);
     ProviderAccess provider = startProvider(state, keys);
-    HealthCheck health = tasks.startHealth(state.heartbeats(), backups::problem, provider::warning);
+    var health = tasks.startHealth(state.heartbeats(), backups::problem, provider::warning, stores);
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
     var clusterView = clusterView(state, transport, servers, health, imports);
@@ -385,7 +397,7 @@ public final class MetadataServer implements AutoCloseable {
         new GatewayHandlers(shared, clusterView.servers(), provider).bindService(),
         new SignOnHandlers(shared, provider).bindService(),
         new AccessHandlers(shared).bindService(),
-        new MirrorHandlers(shared).bindService(),
+        new MirrorHandlers(shared, clusterView.servers()).bindService(),
         partnerHandlers(shared, clusterView).bindService(),
         new SyncJobHandlers(shared).bindService(),
         new RollbackHandlers(shared).bindService(),
@@ -554,6 +566,7 @@ public final class MetadataServer implements AutoCloseable {
     tasks.startStores(stores, config.incarnation());
     tasks.startTiering(stores, runner(groups, 1));
     tasks.startKeys(keys);
+    tasks.watchRestore(restoreFinalized);
     tasks.startAntiEntropy(state.antiEntropy());
     tasks.startMacRotation(heartbeats);
     tasks.startScrub(state.scrubber());

@@ -48,6 +48,7 @@ import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.cluster.MirrorGrant;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.cluster.Token;
@@ -612,7 +613,8 @@ public final class SampleRows {
               List.of("c"),
               Optional.of(new HistoryPolicy(0, 7, 0, 0, 0)),
               Namespace.FormerPolicies.NONE,
-              Namespace.RateLimits.NONE),
+              Namespace.RateLimits.NONE,
+              false),
           new Node(
               4,
               "s4",
@@ -681,6 +683,19 @@ public final class SampleRows {
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),
           new User("gateway", 1002, 1002, List.of())
               .withImpersonatedUids(List.of(new IdRange(1000, 1001), new IdRange(5_000, 5_000))),
+          User.mirror("00ff00ff00ff@home", 7),
+          new Token(
+                  new byte[32],
+                  Role.MIRROR,
+                  "00ff00ff00ff@home",
+                  new Node.Location("", ""),
+                  5,
+                  Optional.empty(),
+                  2)
+              .withGrant(new MirrorGrant(7, Optional.of(new MirrorGrant.Sponsor(3, "link")))),
+          new Namespace(
+                  9, "auto", 0, 0, 0, 1, new Namespace.Policy(1, 1, 4_096, 4_096), new byte[40], 1)
+              .withAutoReplicas(true),
           new UserGroup("staff", 1001),
           new IdentityProvider(
               new ProviderSettings(
@@ -795,7 +810,8 @@ public final class SampleRows {
               5,
               Optional.empty(),
               2,
-              new CredentialTerms("kiosk", new TokenScope(true, "home", 17), "0123456789abcdef")),
+              new CredentialTerms("kiosk", new TokenScope(true, "home", 17), "0123456789abcdef"),
+              MirrorGrant.NONE),
           new RevokedCredential(1_700_000_000_000L, "00ff00ff00ff00ff", 1_700_004_200_000L),
           new Secret(Secret.Kind.MAC, 1, new byte[] {9, 9}),
           new ExtendedAttribute(3, new InodeId(17), "user.ä", new byte[] {0, -1}),

@@ -20,9 +20,11 @@ import io.skerry.store.StoreStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// What health reports about stores and the backups in them.
@@ -39,6 +41,7 @@ class BackupAndStoreHealthTest {
   private final MetadataFixture fixture = new MetadataFixture();
   private Namespace namespace = fixture.store().get(Namespace.key(1)).orElseThrow();
   private final List<NamespaceData.TierData> tiers = new ArrayList<>(List.of(tier(true, 3)));
+  private final Set<Integer> ownDiskStores = new HashSet<>();
   private boolean mirrored;
 
   private static NamespaceData.TierData tier(boolean local, int mebibytes, Integer... stores) {
@@ -68,7 +71,7 @@ class BackupAndStoreHealthTest {
   }
 
   private ProtectionReport protection(Duration interval) {
-    return new ProtectionReport(snapshot(), data(), interval, NOW);
+    return new ProtectionReport(snapshot(), data(), ownDiskStores, interval, NOW);
   }
 
   private Optional<String> warning(Duration interval) {
@@ -114,6 +117,23 @@ class BackupAndStoreHealthTest {
 
     put(COLD.asRemoved());
     assertEquals(43 * MIB, protection(Duration.ZERO).protection().unprotectedBytes());
+  }
+
+  @Test
+  void backupOnTheServersOwnDiskProtectsNothing() {
+    put(COLD);
+    putBackup(1, 5, Backup.Phase.COMPLETE);
+    tiers.add(tier(true, 40, 1));
+    ownDiskStores.add(COLD.id());
+
+    assertEquals(
+        List.of(
+            "last complete backup: none",
+            "lost with this machine: everything, including 43 MiB of files in /demo",
+            "to back up, run: skerry store add NAME URL && skerry backup schedule --store NAME"),
+        protection(Duration.ZERO).protection().lines());
+    assertTrue(
+        warning(Duration.ZERO).orElseThrow().contains("store cold are on a server's own disk"));
   }
 
   @Test

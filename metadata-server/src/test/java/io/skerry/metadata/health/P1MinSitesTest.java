@@ -37,6 +37,7 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
@@ -68,6 +69,32 @@ class P1MinSitesTest {
     addVoter("m2", "b");
     addVoter("m3", "c");
     fixture.runOk(set(NamespaceSettings.of(MIN_SITES, 2)));
+  }
+
+  @Test
+  void severalSitesImplyMinSitesOrAreRefused() {
+    NamespaceSettings both = NamespaceSettings.of(NamespaceSetting.SITES, SITES);
+    Namespace anywhere =
+        demo().withSites(SiteReplicas.ANYWHERE, 2).withReplicas(3, 2).withMinSites(1);
+    put(anywhere);
+    fixture.runOk(set(both));
+    assertEquals(2, demo().policy().minSites());
+
+    put(anywhere);
+    fixture.runOk(set(both.with(NamespaceSetting.ASYNC_SITES, List.of("b"))));
+    assertEquals(1, demo().policy().minSites());
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of())));
+    assertEquals(2, demo().policy().minSites());
+
+    put(anywhere);
+    assertRefused(
+        "set min-sites=1",
+        set(NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse("a=2,b=1"))));
+    addVoter("m4", "a");
+    assertRefused("site a has 2 of 4 voters", set(both));
+    fixture.runOk(set(both.with(MIN_SITES, 1)));
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=2"))));
+    assertEquals(1, demo().policy().minSites());
   }
 
   @Test

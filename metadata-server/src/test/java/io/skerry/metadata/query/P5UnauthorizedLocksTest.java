@@ -65,7 +65,7 @@ class P5UnauthorizedLocksTest {
   void impersonatingUserNeedsOnlyReaderRole() {
     long session = lockInNewSession(BOB, "x", true);
     User gateway =
-        new User("bob", BOB.uid(), BOB.gid(), List.of(), 0, List.of(new IdRange(5, 9)), false);
+        new User("bob", BOB.uid(), BOB.gid(), List.of(), 0, List.of(new IdRange(5, 9)), false, 0);
 
     assertEquals(Set.of(), unauthorizedSessions(gateway, READ_ONLY));
     assertEquals(Set.of(session), unauthorizedSessions(gateway, NO_ACCESS));

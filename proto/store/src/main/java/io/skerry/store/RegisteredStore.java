@@ -2,6 +2,8 @@ package io.skerry.store;
 
 import io.skerry.proto.types.Role;
 import io.skerry.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,7 @@ final class RegisteredStore implements ObjectStore {
   private final StoreDescriptor info;
   private final long incarnation;
   private final Role role;
+  private final ServerDisks disks;
   private final Supplier<Backend> opener;
   private final Thread monitor = Thread.ofVirtual().name("store-monitor").unstarted(this::monitor);
   private @Nullable Backend backend;
@@ -33,6 +36,7 @@ final class RegisteredStore implements ObjectStore {
   private volatile Optional<Failure> failure = Optional.empty();
   private volatile boolean suspect;
   private volatile boolean mayDelete;
+  private volatile boolean onOwnDisk;
 
   /// Whether the last intact marker named this incarnation.
   private volatile boolean owned;
@@ -46,10 +50,16 @@ final class RegisteredStore implements ObjectStore {
     T run(ObjectStore store) throws StoreException;
   }
 
-  RegisteredStore(StoreDescriptor info, long incarnation, Role role, Supplier<Backend> opener) {
+  RegisteredStore(
+      StoreDescriptor info,
+      long incarnation,
+      Role role,
+      ServerDisks disks,
+      Supplier<Backend> opener) {
     this.info = info;
     this.incarnation = incarnation;
     this.role = role;
+    this.disks = disks;
     this.opener = opener;
   }
 
@@ -127,12 +137,33 @@ final class RegisteredStore implements ObjectStore {
       // A metadata server that has seen its own marker here knows that the location is right.
       throw noMarker();
     }
+    locate();
     if (!owned) {
       throw new StoreException(
           Kind.NOT_OWNER,
           info,
           "it is read-only, because another incarnation of this cluster owns it; a restored"
               + " cluster takes it over with `skerry backup finalize-restore`");
+    }
+  }
+
+  /// Call only when the marker is present, because the mount point of a NAS that is not mounted is
+  /// on the server's disk.
+  private void locate() throws StoreException {
+    if (StoreUrl.parse(info.url()) instanceof StoreUrl.Directory url
+        && !disks.directories().isEmpty()) {
+      onOwnDisk =
+          new StallGuard(info, Thread.ofPlatform().daemon().factory(), StallGuard.TIMEOUT)
+              .run(_ -> isOnOwnDisk(url.path()));
+    }
+  }
+
+  private boolean isOnOwnDisk(Path directory) {
+    try {
+      return disks.hold(directory);
+    } catch (IOException e) {
+      LOG.atDebug().setCause(e).log("cannot find the disk of a store");
+      return onOwnDisk;
     }
   }
 
@@ -191,7 +222,7 @@ final class RegisteredStore implements ObjectStore {
     return check.map(it -> {
       boolean readOnly = it.refusal().filter(e -> e.kind() == Kind.NOT_OWNER).isPresent();
       String problem = it.refusal().map(StoreException::getMessage).orElse(failed);
-      return new StoreStatus(info.id(), readOnly, readOnly ? "" : problem);
+      return new StoreStatus(info.id(), readOnly, readOnly ? "" : problem, onOwnDisk);
     });
   }
 

@@ -1,11 +1,12 @@
 package io.skerry.store;
 
+import io.skerry.proto.files.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 final class S3Credentials implements AwsCredentialsProvider {
   private final String store;
   private final Optional<Path> file;
-  private byte[] content = new byte[0];
+  private String content = "";
   private @Nullable AwsCredentialsProvider provider;
   private volatile String source = "";
 
@@ -73,11 +74,11 @@ final class S3Credentials implements AwsCredentialsProvider {
             file.map(Path::toString).orElse("~/.aws/credentials"));
   }
 
-  private byte[] readFile() {
+  private String readFile() {
     try {
-      return file.filter(Files::exists).isEmpty() ? new byte[0] : Files.readAllBytes(file.get());
+      return file.filter(Files::exists).isEmpty() ? "" : SavedText.read(file.get());
     } catch (NoSuchFileException e) {
-      return new byte[0];
+      return "";
     } catch (IOException e) {
       throw new UnavailableException(
           "user %s cannot read the credentials file %s"
@@ -85,8 +86,8 @@ final class S3Credentials implements AwsCredentialsProvider {
     }
   }
 
-  private synchronized AwsCredentialsProvider provider(byte[] latest) {
-    if (provider == null || !Arrays.equals(latest, content)) {
+  private synchronized AwsCredentialsProvider provider(String latest) {
+    if (provider == null || !latest.equals(content)) {
       ProfileFile profiles = parse(latest);
       Optional<String> profile = profile(profiles.profiles().keySet());
       source =
@@ -111,10 +112,10 @@ final class S3Credentials implements AwsCredentialsProvider {
         : Stream.of(store, "default").filter(names::contains).findFirst();
   }
 
-  private ProfileFile parse(byte[] text) {
+  private ProfileFile parse(String text) {
     try {
       return ProfileFile.builder()
-          .content(new ByteArrayInputStream(text))
+          .content(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
           .type(ProfileFile.Type.CREDENTIALS)
           .build();
     } catch (RuntimeException e) {

@@ -20,11 +20,19 @@ public final class StoreRegistry implements AutoCloseable {
   private final Role role;
   private final Optional<Path> credentials;
   private final Map<Integer, RegisteredStore> stores = new ConcurrentSkipListMap<>();
+  private final ServerDisks disks;
   private boolean closed;
+
+  /// Creates the registry of a server that stores no data.
+  public StoreRegistry(String cluster, Role role, Optional<Path> credentials) {
+    this(cluster, role, credentials, List.of());
+  }
 
   /// @param role storage nodes need only permission to read
   /// @param credentials see [ObjectStores#open]
-  public StoreRegistry(String cluster, Role role, Optional<Path> credentials) {
+  /// @param data the server's data directories
+  public StoreRegistry(String cluster, Role role, Optional<Path> credentials, List<Path> data) {
+    this.disks = new ServerDisks(data);
     this.cluster = cluster;
     this.role = role;
     this.credentials = credentials;
@@ -40,7 +48,7 @@ public final class StoreRegistry implements AutoCloseable {
     }
     for (StoreDescriptor info : current) {
       if (!closed && !stores.containsKey(info.id())) {
-        var store = new RegisteredStore(info, incarnation, role, () -> open(info));
+        var store = new RegisteredStore(info, incarnation, role, disks, () -> open(info));
         stores.put(info.id(), store);
         store.start();
       }

@@ -159,21 +159,17 @@ public record StoreSetup(
         throw new StoreException(
             Kind.UNAVAILABLE, store, "it is inside a Skerry mount; use another file system");
       }
-      return device(existing).equals(device(serverDirectory))
+      return new ServerDisks(List.of(serverDirectory)).hold(existing)
           ? List.of(
               directory
-                  + " is on the same file system as the server's data, so one disk failure would"
-                  + " destroy both; check that the other disk or the NAS is mounted")
+                  + " is on the server's own disk or in its memory, so backups there do not count"
+                  + " as protection; check that the other disk or the NAS is mounted")
           : List.of();
     } catch (StoreException e) {
       throw e;
     } catch (IOException e) {
       throw new StoreException(Kind.UNAVAILABLE, store, "cannot inspect " + e.getMessage());
     }
-  }
-
-  private static Object device(Path path) throws IOException {
-    return Files.getAttribute(path, "unix:dev");
   }
 
   /// Returns whether a store holds packs or backups of this cluster.

@@ -7,8 +7,14 @@ import io.skerry.proto.rpc.StoreReport;
 /// @param store the store's ID
 /// @param readOnly the marker names another incarnation of the cluster
 /// @param problem the latest failure, which names the store; empty if it works
-public record StoreStatus(int store, boolean readOnly, String problem) {
+/// @param onOwnDisk the store is a directory that would be lost with this server's data
+public record StoreStatus(int store, boolean readOnly, String problem, boolean onOwnDisk) {
   private static final int MAX_PROBLEM_CHARS = 1_000;
+
+  /// Describes a store that is independent of the server.
+  public StoreStatus(int store, boolean readOnly, String problem) {
+    this(store, readOnly, problem, /* onOwnDisk= */ false);
+  }
 
   /// Reduces the problem to one line of bounded length, because it comes from another server.
   public static StoreStatus fromProto(StoreReport report) {
@@ -18,7 +24,8 @@ public record StoreStatus(int store, boolean readOnly, String problem) {
         report.getReadOnly(),
         problem
             .substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS))
-            .replaceAll("\\p{Cntrl}", " "));
+            .replaceAll("\\p{Cntrl}", " "),
+        report.getOnOwnDisk());
   }
 
   public StoreReport toProto() {
@@ -26,6 +33,7 @@ public record StoreStatus(int store, boolean readOnly, String problem) {
         .setStore(store)
         .setReadOnly(readOnly)
         .setProblem(problem)
+        .setOnOwnDisk(onOwnDisk)
         .build();
   }
 }

@@ -82,6 +82,17 @@ class StoreOwnershipTest {
   }
 
   @Test
+  void aStoreOnTheServersDiskIsReported() {
+    var registry =
+        new StoreRegistry("cluster", Role.STORAGE, Optional.empty(), List.of(serverDirectory));
+    registries.add(registry);
+    registry.update(List.of(info), ORIGINAL);
+
+    await().until(() -> !registry.status().isEmpty());
+    assertTrue(StoreStatus.fromProto(registry.reports().getFirst()).onOwnDisk());
+  }
+
+  @Test
   void anObjectCountsAsMissingOnlyBesideAnIntactMarker() throws IOException {
     Path marker = dir.resolve("nas/cluster/owner");
     Files.writeString(marker, Files.readString(marker).replace("incarnation: 1", "incarnation: 2"));

@@ -140,7 +140,9 @@ public final class StorageServer implements Daemon.Server {
       PeerChannels leaders = register(new PeerChannels(tls, "leaders-io", 1));
       PeerChannels peers = register(new PeerChannels(tls, "peers-io", sizes.peerEventLoops()));
       stores =
-          register(new StoreRegistry(config.cluster(), Role.STORAGE, config.storeCredentials()));
+          register(
+              new StoreRegistry(
+                  config.cluster(), Role.STORAGE, config.storeCredentials(), config.dataDir()));
       membership =
           register(
               new StorageMembership(leaders, disks, this::diskReport, this::hasFailed, stores));

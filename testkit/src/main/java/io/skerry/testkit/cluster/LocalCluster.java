@@ -8,11 +8,13 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.server.Main;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.ServerRole;
@@ -42,6 +44,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /// and the namespace /demo, which belongs to alice. Closing it stops every server.
 public final class LocalCluster implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofSeconds(90);
+  private static final int REPLICAS = 3;
   private static final String PROBE = "/demo/.probe";
   private static final int PROBE_BYTES = 100_000; // too large to be stored inline
   private static final Duration POLL = Duration.ofMillis(100);
@@ -371,11 +374,13 @@ public final class LocalCluster implements AutoCloseable {
 
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
-      // Tests may add storage nodes later.
+      // The count is explicit, because tests may add storage nodes later.
+      int replicas = spec.storage() == 0 ? REPLICAS : Math.min(REPLICAS, spec.storage());
+      NamespaceSpec demo = NamespaceSpec.of("demo").withoutHistory();
       new Provisioner(layout, admin)
-          .createDemo(spec.storage() == 1 ? 1 : Provisioner.REPLICAS, false);
+          .createDemo(demo.with(NamespaceSetting.REPLICAS, replicas).settings());
       poll().until(() -> isPlacementReady(admin.cluster().describe()));
-      if (spec.storage() == 1 || spec.storage() >= Provisioner.REPLICAS) {
+      if (spec.storage() > 0) {
         awaitWritable();
       }
     } catch (IOException e) {
@@ -402,7 +407,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Returns whether all servers have reported their sites and a placement group has the full
   /// replica count. Smaller placement groups may be created while nodes are still joining.
   private boolean isPlacementReady(ClusterDescription description) {
-    int replicas = Math.min(Provisioner.REPLICAS, spec.storage());
+    int replicas = Math.min(REPLICAS, spec.storage());
     return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))
         && (replicas == 0
             || description.placementGroups().stream()

@@ -67,10 +67,14 @@ class P1ScheduledBackupTest {
       throws IOException {
     CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
     assertEquals("scheduled backups: off", cli.succeed("backup", "schedule"));
-    assertEquals(1, cli.run(List.of("backup", "schedule", "--keep", "0")).exitCode());
+    assertEquals(
+        1, cli.run(List.of("backup", "schedule", "--metadata-only", "--keep", "0")).exitCode());
+    assertTrue(
+        cli.run(List.of("backup", "schedule", "--keep", "1")).err().contains("no file data"));
+    assertEquals("scheduled backups: off", cli.succeed("backup", "schedule"));
     assertEquals(
         "scheduled backups: every 1d, keeping 1, metadata only",
-        cli.succeed("backup", "schedule", "--keep", "1"));
+        cli.succeed("backup", "schedule", "--metadata-only", "--keep", "1"));
     await().atMost(TIMEOUT).until(() -> isFailing(admin));
     Files.createDirectory(volume);
 

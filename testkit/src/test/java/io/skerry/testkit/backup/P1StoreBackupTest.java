@@ -3,6 +3,7 @@ package io.skerry.testkit.backup;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
@@ -10,7 +11,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.parallel.Parallel;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -103,7 +106,10 @@ class P1StoreBackupTest {
   private void supersedeWhileFilesChange(Backups backups, FileSystem files) throws IOException {
     backups.release(1);
     backups.release(2);
-    backups.release(3);
+    assertEquals(
+        ErrorCode.UNCONFIRMED,
+        assertThrows(SkerryException.class, () -> backups.release(3)).errorCode());
+    backups.release(3, /* confirmed= */ true);
     backups.setSchedule(new BackupSchedule(Duration.ofSeconds(1), 1, Optional.of("cold")));
     await()
         .atMost(TIMEOUT)

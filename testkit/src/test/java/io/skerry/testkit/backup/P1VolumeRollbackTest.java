@@ -84,7 +84,13 @@ class P1VolumeRollbackTest {
       Contents.write(admin.files(), "/demo/other", CONTENT);
       await().atMost(TIMEOUT).during(Duration.ofSeconds(8)).until(() -> deleted(cluster) == 0);
       assertEquals(manifest, Files.readString(lostBackup));
-      admin.cluster().rollbacks().acknowledge(/* force= */ false);
+      SkerryException unconfirmed =
+          assertThrows(
+              SkerryException.class,
+              () -> admin.cluster().rollbacks().acknowledge(/* force= */ false));
+      assertEquals(ErrorCode.UNCONFIRMED, unconfirmed.errorCode());
+      assertTrue(unconfirmed.reason().contains("deletes backup "), unconfirmed::reason);
+      admin.cluster().rollbacks().acknowledge(/* force= */ false, /* confirmed= */ true);
       await().atMost(TIMEOUT).until(() -> deleted(cluster) > 0 && Files.notExists(lostBackup));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/other"));
 

@@ -19,6 +19,7 @@ import io.skerry.metadata.store.Directories;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.ProvisionException;
@@ -119,6 +120,11 @@ class StandaloneTest {
   private void grow(Skerry admin) throws IOException {
     assertTrue(
         cli().run(List.of("namespace", "set", "data", "replicas=3")).err().contains("add nodes"));
+    assertTrue(
+        cli()
+            .run(List.of("namespace", "create", "wide", "--replicas=3"))
+            .err()
+            .contains("add nodes"));
     for (String name : List.of("s2", "s3", "m2", "m3")) {
       join(name);
     }
@@ -129,7 +135,7 @@ class StandaloneTest {
             admin.cluster().describe().groups().stream().allMatch(it -> it.members().size() == 3));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(() -> cli().succeed("namespace", "set", "data", "replicas=3"));
+        .until(() -> admin.cluster().namespace("data").get(NamespaceSetting.REPLICAS) == 3);
     Contents.write(admin.files(), "/data/during", content(FILES));
   }
 

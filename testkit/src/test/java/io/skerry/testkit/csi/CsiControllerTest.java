@@ -8,7 +8,6 @@ import static io.skerry.testkit.csi.TestDriver.volume;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
 import io.skerry.client.AclEntry;
@@ -46,7 +45,7 @@ class CsiControllerTest {
   @TempDir Path directory;
 
   private TestDriver start(LocalCluster cluster, String name) throws IOException {
-    return new TestDriver(cluster, NamespaceSpec.of(name), directory);
+    return new TestDriver(cluster, NamespaceSpec.of(name).withoutHistory(), directory);
   }
 
   private static List<String> names(TestDriver driver, String path) throws IOException {
@@ -85,12 +84,32 @@ class CsiControllerTest {
       driver.delete(id);
       assertEquals(List.of(), names(driver, "/volumes"));
       assertFails(Code.NOT_FOUND, () -> expand(driver, id, SIZE));
-      assertTrue(driver.files.trash().list("/csi-quota/volumes").iterator().hasNext());
 
       driver.files.createDirectories("/csi-quota/volumes/foreign/data", 0755);
       driver.delete("csi-quota/volumes/foreign");
       assertFails(Code.INVALID_ARGUMENT, () -> driver.delete("/csi-quota/volumes/foreign"));
       assertEquals(List.of("foreign"), names(driver, "/volumes"));
+    }
+  }
+
+  @Test
+  void deletedVolumeCanBeRecoveredForAWeek(LocalCluster cluster) throws IOException {
+    try (TestDriver driver = start(cluster, "csi-deleted")) {
+      String id = driver.create("claim");
+      Contents.write(driver.files, data(id) + "/file", Contents.of(1, 100));
+      driver.delete(id);
+
+      String kept = "/csi-deleted/deleted/" + names(driver, "/deleted").getFirst();
+      driver.files.rename(kept, '/' + id, /* replace= */ false);
+      assertArrayEquals(Contents.of(1, 100), Contents.read(driver.files, data(id) + "/file"));
+      assertEquals(SIZE, expand(driver, id, SIZE));
+
+      driver.files.createDirectories("/csi-deleted/deleted/old@20200101T000000.000Z/data", 0755);
+      driver.files.createDirectory("/csi-deleted/deleted/foreign", 0755);
+      driver.delete(id);
+      assertEquals(
+          List.of("claim", "foreign"),
+          names(driver, "/deleted").stream().map(it -> it.replaceAll("@.*", "")).toList());
     }
   }
 

@@ -24,7 +24,7 @@ class BackupGuideTest {
   private static final String PREAMBLE =
       """
       export PATH=$PWD:$PATH HOME=$PWD SKERRY_DIR=$PWD/skerry-data; mkdir safe nas
-      trap 'skerry dev wipe --dir rehearsal; skerry dev wipe' EXIT
+      trap 'skerry dev wipe --dir rehearsal; skerry dev stop' EXIT
       as() ( mkdir -p home/$1; export HOME=$PWD/home/$1; cd; \
       unset SKERRY_DIR SKERRY_CONFIG XDG_STATE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR; eval "$2" )
       serve() { : >server.log; skerry server standalone "$@" 2>server.log >>nodes.log & \
@@ -58,7 +58,7 @@ class BackupGuideTest {
   private static final String CHECK_REHEARSAL =
       """
       diff -r before/team rehearsal-files/team
-      cmp owner nas/skerry/*/owner && test ! -e $SKERRY_CONFIG
+      cmp owner nas/skerry/*/owner && test ! -e $SKERRY_CONFIG && test ! -e rehearsal
       """;
 
   private static final String LOSE_SERVER =
@@ -100,23 +100,37 @@ class BackupGuideTest {
       skerry cat /data/team/large | cmp - before/team/large
       """;
 
-  /// A disk corrupts a file before its first backup. The file stays in the trash when deleted.
+  /// The master key is rotated, and saved as Notepad would. A disk then corrupts a file before its
+  /// first backup. The file stays in the trash when deleted.
   private static final String LOSE_FILE =
       """
-      serve --port 0 && skerry key add skerry-data/keys/master.key && skerry key rotate --master
-      cp skerry-data/keys/master.key safe
+      serve --port 0 && cp skerry-data/keys/master.key safe
+      skerry dev wipe                           # fails with "may be in production"
+      skerry backup create first.skerry && skerry key add skerry-data/keys/master.key
+      skerry key rotate --master                # fails with "--saved-key"
+      skerry key rotate --master --saved-key safe/master.key # fails with "lacks master key"
+      skerry key rotate --master --saved-key skerry-data/keys/master.key # fails with "own"
+      sed 's/$/\\r/' skerry-data/keys/master.key | iconv -t UTF-16 >safe/master.key
+      skerry key rotate --master --saved-key safe/master.key
+      key=skerry-data/keys/master.key
+      until skerry key drop $key 2>&1 | grep 'backup 1 cannot'; do sleep 0.2; done
+      test $(wc -l <$key) = 2
       head -c 1M /dev/urandom >file && skerry put file /data/corrupt
       find skerry-data/nodes/s1/data -name '*.sst' -size +1000k >segment && test -s segment
       dd if=/dev/zero of=$(cat segment) bs=1k seek=500 count=1 conv=notrunc
       skerry put file /data/intact && skerry store add nas file:$PWD/nas
       skerry backup create --store nas          # prints "no known good replica"
+      skerry backup list                        # prints "last complete backup: none"
+      skerry backup release 2                   # fails with "the last complete backup; confirm"
       skerry backup verify                      # fails with "1 chunk(s) were already lost"
       kill -9 $!; wait $!; rm -r skerry-data
-      skerry backup restore file:$PWD/nas --master-key safe/master.key --dir skerry-data && serve
+      skerry backup restore file:$PWD/nas --master-key safe/master.key --dir skerry-data --port 0
+      serve && test -e skerry-data/disposable
       skerry cat /data/intact | cmp - file
       skerry cat /data/corrupt                  # fails with "store nas"
       skerry fsck --data                        # fails with "/data/corrupt"
       skerry backup finalize-restore --yes && skerry backup create --store nas && skerry fsck
+      skerry dev wipe                           # fails with "may be in production"
       """;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -64,7 +64,7 @@ class DisasterRecoveryGuideTest {
           commands.add("ready new-paris");
         }
         commands.add(command(block.group(1), line));
-        if (line.startsWith("skerry dev wipe")) {
+        if (line.startsWith("skerry dev stop")) {
           commands.add("test ! -e home/paris/server/keys && move_dns lyon && start new-paris");
         } else if (line.startsWith("skerry mirror switchover")) {
           commands.add("move_dns new-paris");

@@ -28,7 +28,7 @@ class TeamGuideTest {
   private static final String PREAMBLE =
       """
       export PATH=$PWD:$PATH;
-      trap 'for u in alice bob; do as $u "skerry sync stop"; done; skerry dev wipe' EXIT
+      trap 'for u in alice bob; do as $u "skerry sync stop"; done; skerry dev stop' EXIT
       as() ( mkdir -p home/$1; export HOME=$PWD/home/$1; cd; \
       unset SKERRY_CONFIG XDG_STATE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR; \
       [ $1 = administrator ] || unset SKERRY_DIR; \

@@ -36,7 +36,7 @@ final class Transcript {
         directory.resolve("skerry"),
         INSTALLED.map(it -> it.resolve("bin/skerry")).orElse(REPOSITORY.resolve("skerry")));
     StringBuilder script =
-        new StringBuilder("trap 'kill $(jobs -p); ./skerry sync stop; ./skerry dev wipe' EXIT\n");
+        new StringBuilder("trap 'kill $(jobs -p); ./skerry sync stop; ./skerry dev stop' EXIT\n");
     for (int i = 0; i < commands.size(); i++) {
       String command = commands.get(i);
       String negation = command.contains("fails with \"") ? "! " : "";

@@ -74,13 +74,12 @@ class ShowCommandsTest {
     text("namespace create tuned");
     String defaults = settings("tuned");
     String changed =
-        "replicas=3 min-replicas=1 min-sites=1 sites=anywhere async-sites=none cache-sites=none"
-            + " erasure-coding=rs-6-3 erasure-coding-after=90m store=none keep-local=forever"
-            + " compression=none inline-threshold=1025 trash=7d quota-bytes=1536M quota-inodes=99"
-            + " max-ops=500 max-bandwidth=20M"
-            + " snapshots-hourly=0 snapshots-daily=0 snapshots-weekly=0 versions=5"
-            + " versions-max-age=30d history-bytes=2G history-rows=5000"
-            + " links=forbidden leader-site=none voters=default";
+        "replicas=3 auto-replicas=disabled min-replicas=1 min-sites=1 sites=anywhere"
+            + " async-sites=none cache-sites=none erasure-coding=rs-6-3 erasure-coding-after=90m"
+            + " store=none keep-local=forever compression=none inline-threshold=1025 trash=7d"
+            + " quota-bytes=1536M quota-inodes=99 max-ops=500 max-bandwidth=20M snapshots-hourly=0"
+            + " snapshots-daily=8 snapshots-weekly=0 versions=5 versions-max-age=30d"
+            + " history-bytes=2G history-rows=5000 links=forbidden leader-site=none voters=default";
     assertEquals("/tuned: " + changed, text("namespace set tuned " + changed));
     assertEquals(changed, settings("tuned"));
 

@@ -3,15 +3,25 @@ package io.skerry.testkit.mirror;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorSpec;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.LinkDirectory;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorConfig;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands that act on all links between two sites.
@@ -98,6 +108,7 @@ class SiteCommandsTest {
       Administrator c = Administrator.of(sites.addEmptySite("c"), root);
       replace(sites, b, c);
       rebuildReplica(sites, b, c);
+      includeLaterNamespaces(a, c, root.resolve("links-all"));
     }
   }
 
@@ -122,7 +133,8 @@ class SiteCommandsTest {
         "mirror create --all --pull --token-file token DIR",
         "/two is not empty",
         "linked 1 of 2",
-        "only loopback addresses");
+        "only loopback addresses",
+        "the tokens are from skerry mirror token --all");
     b.run(0, "rm /two/occupied");
     b.run(0, "mirror create --all --pull --token-file token DIR");
     b.run(0, "mirror run --once DIR");
@@ -235,5 +247,73 @@ class SiteCommandsTest {
     c.run(0, "mirror create --all --pull --token-file token DIR");
     c.run(0, "mirror run --once DIR");
     assertEquals("at b", c.run(0, "cat /two/file"));
+  }
+
+  /// Of the tokens for all of a, only one is used, so its other namespaces stay unlinked.
+  private static void includeLaterNamespaces(Administrator first, Administrator second, Path links)
+      throws IOException {
+    var a = new Administrator(first.cli(), links);
+    var c = new Administrator(second.cli(), links);
+    c.run(0, "namespace create private");
+    String token =
+        a.run(0, "mirror token --all")
+            .lines()
+            .filter(it -> it.contains("@unlinked."))
+            .findAny()
+            .orElseThrow();
+    Files.writeString(c.cli().home().resolve("token"), token + "\r\n", StandardCharsets.UTF_16);
+    assertFalse(c.run(0, "mirror create --all --pull --token-file token DIR").contains("later"));
+
+    a.run(0, "namespace create new");
+    a.run(0, "namespace create bound --sites a=1");
+    a.write("/new/file", "new");
+    a.run(0, "namespace create taken");
+    c.run(0, "namespace create taken");
+    c.write("/taken/own", "own");
+    c.expect(
+        1, "mirror run --once DIR", "linked the new namespace /new", "/taken cannot be linked");
+    assertEquals("new", c.run(0, "cat /new/file"));
+    c.expect(1, "put content /new/other", "the replica of mirror new");
+    c.run(1, "namespace show bound");
+    c.run(1, "namespace show later");
+    assertServiceIsConfined(LinkDirectory.read(links.resolve("new")));
+
+    // The new link is as good as the first, also in the other direction.
+    c.run(0, "rm /taken/own");
+    a.run(0, "mirror delete unlinked --yes DIR");
+    c.run(0, "mirror run --once DIR");
+    a.run(0, "mirror switchover --all --partner c --to-peer DIR");
+    c.run(0, "namespace create newest");
+    c.write("/newest/file", "newest");
+    c.run(0, "mirror run --once DIR");
+    assertEquals("newest", a.run(0, "cat /newest/file"));
+    a.run(1, "namespace show private");
+  }
+
+  /// At the primary, the service reaches no older namespace, and cannot choose a link's terms.
+  private static void assertServiceIsConfined(LinkDirectory link) throws IOException {
+    try (Skerry service = Skerry.connect(link.remote().config())) {
+      Mirrors mirrors = service.cluster().mirrors();
+      for (String name : List.of("later", "bound", "new")) {
+        assertNotPermitted(() -> mirrors.createLaterToken(link.id(), name));
+      }
+      var peer = new MirrorConfig.Peer("another", "new", "");
+      assertNotPermitted(() ->
+          mirrors.create(
+              new MirrorSpec(
+                  "new",
+                  "id",
+                  "name",
+                  MirrorConfig.Role.PEER,
+                  peer,
+                  "",
+                  MirrorConfig.Settings.DEFAULT,
+                  false,
+                  false)));
+    }
+  }
+
+  private static void assertNotPermitted(Executable call) {
+    assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(SkerryException.class, call).errorCode());
   }
 }

@@ -103,7 +103,15 @@ public final class TwoSites implements AutoCloseable {
         from.admin(),
         directory.resolve("links-" + from.name() + '-' + to.name()),
         new MirrorPairing.Request(
-            namespace, token, Optional.empty(), mode, Optional.empty(), false, merge, false));
+            namespace,
+            token,
+            Optional.empty(),
+            mode,
+            Optional.empty(),
+            false,
+            merge,
+            false,
+            false));
   }
 
   /// Runs one complete round of a link whose service is not running.

@@ -207,6 +207,7 @@ final class SampleGenerator {
             Optional.empty(),
             false,
             Set.of("alice", "bob"),
+            false,
             false);
     TwoSites.runOnce(MirrorPairing.pair(admin, sample.links(), request).directory().path());
   }

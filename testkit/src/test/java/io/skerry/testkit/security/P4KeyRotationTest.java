@@ -19,6 +19,7 @@ import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -136,12 +137,14 @@ class P4KeyRotationTest {
         .orElseThrow();
   }
 
-  private static void rotateMaster(LocalCluster cluster, CliRun cli, Skerry admin, Path keyFile)
+  private void rotateMaster(LocalCluster cluster, CliRun cli, Skerry admin, Path keyFile)
       throws IOException {
-    List<String> rotate = List.of("key", "rotate", "--master");
+    Path saved = Files.copy(keyFile, directory.resolve("saved.key"));
+    List<String> rotate = List.of("key", "rotate", "--master", "--saved-key", saved.toString());
     assertTrue(
         cli.run(rotate).err().contains("is already active; add a new one with: skerry key add"));
     assertEquals(0, cli.run(List.of("key", "add", keyFile.toString())).exitCode());
+    Files.copy(keyFile, saved, StandardCopyOption.REPLACE_EXISTING);
     KeyStoreText both = KeyStoreText.parse(Files.readString(keyFile));
     String retiredKey = both.entries().get(0).name();
     String newKey = both.entries().get(1).name();

@@ -295,7 +295,9 @@ class P5CaRotationTest {
   private void secondRotation(ClusterAdmin admin) throws Exception {
     admin.keys().rotateCa(Duration.ZERO);
     cli.succeed("key", "add", masterKey().toString());
-    eventually(() -> cli.run(List.of("key", "rotate", "--master")).exitCode() == 0);
+    Path saved = Files.copy(masterKey(), directory.resolve("saved.key"));
+    eventually(() ->
+        cli.run(List.of("key", "rotate", "--master", "--saved-key=" + saved)).exitCode() == 0);
     cluster.restart("s1");
     eventually(() ->
         admin.keys().ca().retiresAt().isEmpty() && admin.keys().ca().pendingServers().isEmpty());

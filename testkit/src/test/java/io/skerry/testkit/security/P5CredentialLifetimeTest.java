@@ -29,6 +29,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -158,14 +159,17 @@ class P5CredentialLifetimeTest {
   }
 
   /// Also drops the previous master key, so that a secret that was not rewrapped is lost.
-  private void rotateMasterKey(CliRun cli, Skerry admin) {
+  private void rotateMasterKey(CliRun cli, Skerry admin) throws IOException {
     String file = directory.resolve("cluster/keys/master.key").toString();
     cli.succeed("key", "add", file);
+    Path saved = Files.copy(Path.of(file), directory.resolve("saved.key"));
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(() -> admin.cluster().keys().rotateMaster() != null);
-    await().atMost(TIMEOUT).until(() -> cli.run(List.of("key", "drop", file)).exitCode() == 0);
+        .until(() -> admin.cluster().keys().rotateMaster(saved) != null);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> cli.run(List.of("key", "drop", "--yes", file)).exitCode() == 0);
   }
 
   private static void rotateMacSecret(Skerry admin) throws SkerryException {

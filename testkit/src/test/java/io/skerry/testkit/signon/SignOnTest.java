@@ -348,8 +348,13 @@ class SignOnTest {
     var _ = newPerson("kim", "staff");
     renew("kim");
     provider.rollOverKey();
-    cli.succeed("key", "add", directory.resolve("cluster/keys/master.key").toString());
-    cli.succeed("key", "rotate", "--master");
+    Path keyFile = directory.resolve("cluster/keys/master.key");
+    cli.succeed("key", "add", keyFile.toString());
+    cli.succeed(
+        "key",
+        "rotate",
+        "--master",
+        "--saved-key=" + Files.copy(keyFile, directory.resolve("saved.key")));
     renew("kim");
 
     // The rotated token of a response that cannot be verified is kept.

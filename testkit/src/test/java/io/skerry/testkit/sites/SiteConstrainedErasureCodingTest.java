@@ -60,7 +60,8 @@ class SiteConstrainedErasureCodingTest {
       ClusterAdmin clusterAdmin = admin.cluster();
       clusterAdmin.createNamespace(
           TestNamespaces.plain("here")
-              .with(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=1,c=1")));
+              .with(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=1,c=1"))
+              .with(NamespaceSetting.MIN_SITES, 1));
       clusterAdmin.updateNamespace(
           "demo",
           NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(SCHEME))

@@ -93,7 +93,8 @@ class StoreCommandsTest {
 
   private void removesOnlyUnusedStores(CliRun cli) {
     CliRun.Result added = cli.run(List.of("store", "add", "nas", "file:" + dir.resolve("nas")));
-    assertTrue(added.exitCode() == 0 && added.err().contains("same file system"), added.toString());
+    assertTrue(
+        added.exitCode() == 0 && added.err().contains("the server's own disk"), added.toString());
     assertEquals(3, cli.succeed("store", "list").lines().count());
     cli.succeed("namespace", "set", "demo", "store=cold");
     assertRefused(cli, "skerry namespace set demo store=none", "remove", "cold", "--force");

@@ -2,7 +2,6 @@ package io.skerry.localcluster;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
@@ -83,6 +82,9 @@ public final class ClusterStart {
       requireNoOtherNodes(nodes, before);
       launcher.progress("converting the standalone server to a cluster; its data is kept");
       ClusterStop.stop(cluster.processes());
+      if (!before.demo()) {
+        layout.setDisposable(false); // only a standalone server notices the end of a rehearsal
+      }
       Files.writeString(layout.dir().resolve(LocalLayout.GROWING), "");
       layout.write(before.withNodes(nodes));
       startAll();
@@ -129,30 +131,26 @@ public final class ClusterStart {
   }
 
   private String replicate(ClusterAdmin admin) throws IOException {
-    int replicas = Math.min(Provisioner.REPLICAS, cluster.processes(ServerRole.STORAGE).size());
-    List<String> names =
-        admin.namespaces().stream()
-            .filter(namespace ->
-                namespace.get(NamespaceSetting.REPLICAS) < replicas
-                    && namespace.get(NamespaceSetting.SITES).isUnconstrained())
-            .map(NamespaceStatus::name)
-            .toList();
-    if (!names.isEmpty()) {
-      admin.updateNamespace(names, NamespaceSettings.of(NamespaceSetting.REPLICAS, replicas));
-    }
+    int replicas =
+        Math.min(
+            NamespaceSetting.REPLICAS.defaultValue(), cluster.processes(ServerRole.STORAGE).size());
+
     launcher.progress(
         "copying existing data to the new nodes; progress: " + launcher.command() + " health");
     List<ServerProcess> servers = cluster.processes();
     new Deadline(REPLICATION_TIMEOUT, "replication, which continues in the background")
         .await(
             () ->
-                admin.describe().placementGroups().stream()
-                    .allMatch(group ->
-                        Collections.frequency(group.states(), PlacementState.FULL)
-                            >= group.replicas()),
+                admin.namespaces().stream()
+                        .filter(it -> it.get(NamespaceSetting.AUTO_REPLICAS))
+                        .allMatch(it -> it.get(NamespaceSetting.REPLICAS) >= replicas)
+                    && admin.describe().placementGroups().stream()
+                        .allMatch(group ->
+                            Collections.frequency(group.states(), PlacementState.FULL)
+                                >= group.replicas()),
             () -> withoutRemoved(servers).forEach(ServerProcess::checkAlive));
     Files.delete(layout.dir().resolve(LocalLayout.GROWING));
-    return replicas + " replicas of all data";
+    return replicas + " replicas of the namespaces with auto-replicas";
   }
 
   private void startAll() throws IOException {
@@ -241,6 +239,7 @@ public final class ClusterStart {
           () -> {
             String name = launcher.initialize(layout.writeInitSpec(nodes, "admin"));
             Description description = new Description(name, nodes, /* demo= */ true);
+            layout.setDisposable(true);
             layout.write(description);
             return description.cluster() + " in " + layout.dir();
           });
@@ -288,9 +287,17 @@ public final class ClusterStart {
               server.start(launcher);
             });
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
-    // Create the namespace before waiting: its replica count determines the placement groups.
+    // The nodes determine the namespace's replica count, and that determines the placement groups.
     if (layout.readOrFail().demo()) {
-      members.createDemo(storage.size(), /* history= */ true);
+      new Deadline(PLACEMENT_TIMEOUT, "storage nodes to register")
+          .await(
+              () ->
+                  members
+                      .registeredServers()
+                      .containsAll(
+                          withoutRemoved(storage).stream().map(it -> it.node().name()).toList()),
+              () -> withoutRemoved(others).forEach(ServerProcess::checkAlive));
+      members.createDemo(NamespaceSettings.EMPTY);
     }
     new Deadline(PLACEMENT_TIMEOUT, "storage nodes to join placement groups")
         .await(

@@ -260,6 +260,17 @@ class CommandLineRunnerTest {
   }
 
   @Test
+  void wipeRefusesAClusterThatIsNotMarkedAsDisposable() throws IOException {
+    Path key = Files.createDirectories(directory.resolve("server/keys")).resolve("master.key");
+    Files.writeString(key, "the only one");
+    Files.writeString(
+        directory.resolve("server/cluster.yaml"), "cluster: c\nidentity: alice\nnodes: []\n");
+    assertEquals(ExitCode.FAILED, run("dev", "wipe", "--dir", "server"));
+    assertOneLine("may be in production");
+    assertTrue(Files.exists(key));
+  }
+
+  @Test
   void wipeOfADirectoryWithoutAClusterDeletesNothing() throws IOException {
     Path lock = Files.createDirectories(directory.resolve("notes")).resolve("lock");
     Files.writeString(lock, "the combination");

@@ -26,8 +26,8 @@ import io.skerry.csi.v1.ValidateVolumeCapabilitiesResponse;
 import io.skerry.csi.v1.Volume;
 import io.skerry.csi.v1.VolumeCapability;
 import io.skerry.csi.v1.VolumeContentSource;
+import io.skerry.proto.files.SavedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,19 +63,23 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
     this.addresses = new KnownAddresses(state);
     this.log = log;
     this.calls = new Calls(log);
-    var _ = Files.readString(credentialFile);
+    var _ = SavedText.read(credentialFile);
     var _ =
         timer.scheduleWithFixedDelay(
             this::refresh, 0, REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /// Follows a CA rotation while no calls arrive, and cleans up after the previous controller.
+  /// Follows a CA rotation while no calls arrive, cleans up after the previous controller, and
+  /// expires deleted volumes.
   private void refresh() {
     try (Provisioner cluster = connect(Map.of())) {
       if (!cleaned && cluster.canCreateVolumes()) {
         cluster.store().removeAttempts();
       }
       cleaned = true;
+      if (cluster.canCreateVolumes()) {
+        cluster.store().deleted().expire(Instant.now());
+      }
     } catch (IOException | RuntimeException e) {
       log.accept("cannot use the cluster: " + e.getMessage());
     }
@@ -85,7 +89,7 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
     DriverCredential credential =
         DriverCredential.parse(
             secrets.isEmpty()
-                ? Files.readString(credentialFile)
+                ? SavedText.read(credentialFile)
                 : Calls.required(
                     secrets.getOrDefault(SECRET_KEY, ""), "the Secret's key credential"));
     String pinned = KnownAddresses.parse(credential.address()).caFingerprint();
@@ -213,6 +217,8 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
         cluster.store().delete(id.get());
         // Bindings remain if a VolumeAttachment was removed by force.
         cluster.detach(text, "");
+        // The timer has no credential for the namespaces of other storage classes.
+        cluster.store().deleted().expire(Instant.now());
       }
     }
     return Empty.getDefaultInstance();

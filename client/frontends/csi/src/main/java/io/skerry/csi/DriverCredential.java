@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.TokenScope;
@@ -48,7 +49,7 @@ public record DriverCredential(String address, String token) implements Secret {
 
   /// Parses the result of [#text].
   static DriverCredential parse(String text) {
-    String[] parts = text.strip().split(" ", -1);
+    String[] parts = SavedText.token(text).split(" ", -1);
     if (parts.length != 2) {
       throw Calls.error(
           Status.INVALID_ARGUMENT, "the credential is not the output of: skerry csi authorize");

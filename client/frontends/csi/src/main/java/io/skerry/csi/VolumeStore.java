@@ -174,12 +174,21 @@ final class VolumeStore {
     files.quotas().set(directory + VolumeId.DATA, bytes, inodes);
   }
 
-  /// Uses the namespace's trash, if it has one.
+  /// Moves a volume to the [DeletedVolumes], and deletes a snapshot.
   void delete(VolumeId id) throws SkerryException {
     removeAttempts(attemptPrefix(id));
-    if (find(id).isPresent()) {
+    if (find(id).isEmpty()) {
+      return;
+    }
+    if (id.kind().equals(VolumeId.VOLUMES)) {
+      deleted().add(id, Instant.now());
+    } else {
       unlessMissing(() -> files.deleteTree(id.path()));
     }
+  }
+
+  DeletedVolumes deleted() {
+    return new DeletedVolumes(files, '/' + namespace + "/deleted");
   }
 
   /// Removes what crashed controllers have left. Another running controller has to start again.

@@ -4,12 +4,12 @@ import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.auth.SiteLogins;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +119,7 @@ public final class IdentityRenewer implements AutoCloseable {
     }
     IdentityFiles files = config.identityFiles().get();
     try {
-      String text = Files.readString(files.certificate());
+      String text = SavedText.read(files.certificate());
       Instant issued = Pem.certificates(text).get(0).getNotBefore().toInstant();
       if (Instant.now().isBefore(issued.plus(RENEWAL_AGE))) {
         return false;

@@ -3,6 +3,7 @@ package io.skerry.provision;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +26,10 @@ public final class KeyImport implements AutoCloseable {
   /// @throws ProvisionException if it is unreadable, or the directory has a different key
   public void addMasterKey(Path source) throws IOException {
     requireReadable(source);
+    String text = SavedText.read(source);
     if (!Files.exists(masterKey)) {
-      copy(source, masterKey);
-    } else if (Files.mismatch(masterKey, source) >= 0) {
+      copy(text, masterKey);
+    } else if (!SavedText.read(masterKey).strip().equals(text.strip())) {
       throw ProvisionException.of(
           masterKey + ": already contains a different key; choose another --dir");
     }
@@ -38,7 +40,7 @@ public final class KeyImport implements AutoCloseable {
   /// @throws ProvisionException if the file is unreadable
   public void addStoreCredentials(Path source) throws IOException {
     requireReadable(source);
-    copy(source, storeCredentials());
+    copy(SavedText.read(source), storeCredentials());
   }
 
   /// Returns where the servers expect the master key.
@@ -51,12 +53,12 @@ public final class KeyImport implements AutoCloseable {
     return masterKey.resolveSibling(SharedKeys.STORE_CREDENTIALS_FILE);
   }
 
-  private void copy(Path source, Path target) throws IOException {
+  private void copy(String text, Path target) throws IOException {
     NodeFiles.createPrivateDir(target.resolveSibling(""));
     if (!Files.exists(target)) {
       created.add(target);
     }
-    DurableFiles.replace(target, Files.readString(source), FileProtection.PRIVATE);
+    DurableFiles.replace(target, text, FileProtection.PRIVATE);
   }
 
   /// @throws ProvisionException unless the path is a readable file or pipe

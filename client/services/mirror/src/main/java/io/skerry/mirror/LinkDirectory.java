@@ -29,6 +29,9 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
 
   private static final String DESCRIPTION = "link.properties";
 
+  /// Marker file: both identities may link later namespaces.
+  private static final String ALL_NAMESPACES = "all-namespaces";
+
   /// The identity in one cluster.
   ///
   /// @param identity the directory of its certificate and key
@@ -138,6 +141,19 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
             side.site());
   }
 
+  /// Returns whether the link is part of a mirror of all namespaces.
+  boolean coversLaterNamespaces() {
+    return Files.exists(path.resolve(ALL_NAMESPACES));
+  }
+
+  void setCoversLaterNamespaces(boolean covers) throws IOException {
+    if (covers) {
+      StateFiles.write(path.resolve(ALL_NAMESPACES), "");
+    } else {
+      StateFiles.delete(path.resolve(ALL_NAMESPACES));
+    }
+  }
+
   /// Returns the path of the state database, which may not exist yet.
   public Path stateFile() {
     return path.resolve("state.db");
@@ -146,7 +162,10 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
   /// Removes what the service has cached. A running service keeps its lock.
   void deleteState() throws IOException {
     for (Path entry : StateFiles.list(path)) {
-      if (!isLeftByPairing(entry) && !entry.endsWith(DESCRIPTION) && !entry.endsWith(LOCK)) {
+      if (!isLeftByPairing(entry)
+          && !entry.endsWith(DESCRIPTION)
+          && !entry.endsWith(LOCK)
+          && !entry.endsWith(ALL_NAMESPACES)) {
         StateFiles.delete(entry);
       }
     }

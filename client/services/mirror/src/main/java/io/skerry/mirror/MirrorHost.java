@@ -2,6 +2,7 @@ package io.skerry.mirror;
 
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.spi.FailureText;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// thread runs them; any thread may call [#stop].
 public final class MirrorHost {
   private static final long RELOAD_SECONDS = 1;
+  private static final long LATER_NAMESPACES_SECONDS = 10;
 
   private final Path root;
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -64,6 +66,30 @@ public final class MirrorHost {
     }
   }
 
+  /// Adds the namespaces that were created since to each mirror of all namespaces.
+  ///
+  /// @param log receives a namespace and one line per notable event
+  /// @return whether none of them failed
+  public boolean linkLaterNamespaces(BiConsumer<String, String> log) throws IOException {
+    return new LaterLinks(root, log).create(links(List.of()));
+  }
+
+  /// Has its own thread, because an unreachable cluster delays it.
+  private void keepLinkingLaterNamespaces(BiConsumer<String, String> log) {
+    LaterLinks later = new LaterLinks(root, log);
+    try {
+      do {
+        try {
+          var _ = later.create(links(List.of()));
+        } catch (IOException | RuntimeException e) {
+          log.accept("later namespaces", FailureText.describe(e) + "; retrying");
+        }
+      } while (!stopped.await(LATER_NAMESPACES_SECONDS, TimeUnit.SECONDS));
+    } catch (InterruptedException e) {
+      // The host is stopping.
+    }
+  }
+
   /// Runs one round of a link. See [MirrorService#runOnce].
   ///
   /// @param log receives one line per notable event, from any thread
@@ -82,10 +108,18 @@ public final class MirrorHost {
   /// Keeps a service running for each link until [#stop] or an interrupt, and then waits for the
   /// services to end. Notices within a second that a link was added, removed or paired again.
   ///
-  /// @param only the links to serve; empty for all
+  /// @param only the links to serve; empty for all, and to link later namespaces
   /// @param log receives the name of a link and one line per notable event, from any thread
   public void serve(List<String> only, BiConsumer<String, String> log) throws IOException {
     Map<String, LinkSupervisor> supervisors = new HashMap<>();
+    Thread linker =
+        Thread.ofPlatform()
+            .daemon()
+            .name("mirror-later-namespaces")
+            .unstarted(() -> keepLinkingLaterNamespaces(log));
+    if (only.isEmpty()) {
+      linker.start();
+    }
     try {
       do {
         for (String link : links(only)) {
@@ -97,6 +131,7 @@ public final class MirrorHost {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      linker.interrupt();
       supervisors.values().forEach(LinkSupervisor::stop);
       supervisors.values().forEach(LinkSupervisor::awaitStopped);
     }

@@ -62,6 +62,7 @@ public final class MirrorPairing {
   /// @param allowSiteBound whether to mirror a namespace that is bound to sites
   /// @param merge the names under which the accounts of both clusters are the same, or `all`
   /// @param replace whether to delete the namespace's link to a lost partner
+  /// @param all whether the link is part of a mirror of all namespaces, which includes later ones
   public record Request(
       String namespace,
       String token,
@@ -70,7 +71,8 @@ public final class MirrorPairing {
       Optional<Settings> settings,
       boolean allowSiteBound,
       Set<String> merge,
-      boolean replace) {
+      boolean replace,
+      boolean all) {
     public Request {
       merge = Set.copyOf(merge);
     }
@@ -83,7 +85,7 @@ public final class MirrorPairing {
         Mode mode,
         Optional<Settings> settings,
         boolean allowSiteBound) {
-      this(namespace, token, name, mode, settings, allowSiteBound, Set.of(), false);
+      this(namespace, token, name, mode, settings, allowSiteBound, Set.of(), false, false);
     }
 
     /// Omits the token.
@@ -112,6 +114,7 @@ public final class MirrorPairing {
   private final String namespace;
   private final Path directory;
   private final Path pending;
+  private final List<String> ungranted = new ArrayList<>();
   private List<String> notices = List.of();
 
   private MirrorPairing(ClusterAdmin cluster, PairingPlan plan, Path root) {
@@ -131,8 +134,7 @@ public final class MirrorPairing {
     if (cluster.namespaces().stream().anyMatch(namespace -> namespace.name().equals(name))) {
       return false;
     }
-    NamespaceSpec spec = NamespaceSpec.of(name);
-    cluster.createNamespace(spec.fittedTo(cluster.describe()));
+    cluster.createNamespace(NamespaceSpec.of(name));
     return true;
   }
 
@@ -188,12 +190,16 @@ public final class MirrorPairing {
     if (stored) {
       introduce(link);
     }
+    link.setCoversLaterNamespaces(plan.request().all());
     long version = 0;
     for (LinkDirectory.Side side : List.of(link.local(), link.remote())) {
       try (Skerry client = Skerry.connect(side.config())) {
         Mirrors own = client.cluster().mirrors();
         version = Math.max(version, own.get(side.namespace(), link.id()).settings().version());
         own.endPairing();
+        if (plan.request().all()) {
+          checkGrant(own, side, link);
+        }
       }
     }
     StateFiles.delete(pending);
@@ -213,8 +219,20 @@ public final class MirrorPairing {
     return new Result(row, link, existed, notices, warnings(row));
   }
 
+  private void checkGrant(Mirrors own, LinkDirectory.Side side, LinkDirectory link) {
+    try {
+      var _ = own.laterNamespaces(side.namespace(), link.id());
+    } catch (SkerryException e) {
+      ungranted.add(
+          ("later namespaces are mirrored only while the links run, and if %s has finalized its"
+                  + " upgrade and the tokens are from skerry mirror token --all")
+              .formatted(side.site()));
+    }
+  }
+
   private List<String> warnings(MirrorLink row) throws SkerryException {
     List<String> warnings = new ArrayList<>(ChangePreview.unequalNames(row).stream().toList());
+    warnings.addAll(ungranted);
     SiteLocations known = cluster.partners().locateNamespaces();
     known.namespaces().stream()
         .filter(it -> it.namespace().equals(namespace))
@@ -327,7 +345,11 @@ public final class MirrorPairing {
 
   private PairingIdentity joinLocal() throws IOException {
     revokeUnusedLocal();
-    MirrorToken token = MirrorToken.parse(mirrors.createToken(namespace, LOCAL_TOKEN_TTL));
+    MirrorToken token =
+        MirrorToken.parse(
+            plan.request().all()
+                ? mirrors.createTokenForAll(namespace, LOCAL_TOKEN_TTL)
+                : mirrors.createToken(namespace, LOCAL_TOKEN_TTL));
     StateFiles.write(pending.resolve("local"), token.account().principal());
     return PairingIdentity.join(token, JoinKey.create());
   }

@@ -132,7 +132,7 @@ record PairingPlan(
         && token.account().namespace().equals(namespace);
   }
 
-  private static String validName(String name) throws IOException {
+  static String validName(String name) throws IOException {
     if (!NAME.matcher(name).matches()) {
       throw new IOException(
           "a mirror's name must have 1 to 64 characters from A-Z a-z 0-9 . _ - and start with a"

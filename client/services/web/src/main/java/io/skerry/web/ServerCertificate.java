@@ -1,10 +1,9 @@
 package io.skerry.web;
 
+import io.skerry.proto.files.SavedText;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -55,11 +54,11 @@ public final class ServerCertificate {
   public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
     List<X509Certificate> chain;
     try {
-      chain = Pem.certificates(Files.readString(certificateFile, StandardCharsets.ISO_8859_1));
+      chain = Pem.certificates(SavedText.read(certificateFile));
     } catch (GeneralSecurityException e) {
       throw new IOException(certificateFile + ": not a PEM certificate", e);
     }
-    Matcher pem = KEY.matcher(Files.readString(keyFile, StandardCharsets.ISO_8859_1));
+    Matcher pem = KEY.matcher(SavedText.read(keyFile));
     if (!pem.find()) {
       throw new IOException(
           keyFile + ": not an unencrypted PEM key; convert it with: openssl pkey -in FILE");

@@ -112,7 +112,8 @@ public final class AccountUpdate {
                 it.groups(),
                 it.revokedAtMillis(),
                 it.impersonatedUids(),
-                false))
+                false,
+                0))
         .ifPresent(this::put);
   }
 

@@ -14,9 +14,17 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
 
 /// Stops retaining data for a backup, on request or at its expiry.
-public record ReleaseBackup(Caller caller, long id) implements ClientCommand {
+///
+/// @param confirmed whether to release even the last complete backup
+public record ReleaseBackup(Caller caller, long id, boolean confirmed) implements ClientCommand {
+  /// Creates a command without a confirmation.
+  public ReleaseBackup(Caller caller, long id) {
+    this(caller, id, /* confirmed= */ false);
+  }
+
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
@@ -25,8 +33,15 @@ public record ReleaseBackup(Caller caller, long id) implements ClientCommand {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (state.get(Backup.key(id)).isEmpty()) {
-      throw notFound("Backup " + id + " is not retained; see skerry backup list");
+    Backup backup =
+        state
+            .get(Backup.key(id))
+            .orElseThrow(
+                () -> notFound("Backup " + id + " is not retained; see skerry backup list"));
+    if (!confirmed && backup.isLastAmong(state.scanAll(Backup.all()))) {
+      throw new RejectedException(
+          ErrorCode.UNCONFIRMED,
+          "this permanently deletes backup " + id + ", which is the last complete backup");
     }
     state.delete(Backup.key(id));
     MapVersions.bump(state);

@@ -10,6 +10,7 @@ import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.account.ChosenIds;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
@@ -17,6 +18,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.FormatLevel;
 import java.util.Collections;
 import java.util.List;
@@ -60,10 +62,24 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported)
     }
     if (cluster.formatLevel() < FormatLevel.RELEASE_0_2) {
       ChosenIds.upgrade(state);
+      enableAutoReplicas(state);
     }
     state.put(cluster.withFormatLevel(newest));
     MapVersions.bump(state);
     return Outcome.done();
+  }
+
+  /// Level 1 does not record whether a count was chosen. The default, and one replica on a single
+  /// storage node, are taken not to have been.
+  private static void enableAutoReplicas(Overlay state) {
+    boolean single = state.scanAll(Node.all()).stream().filter(Node::acceptsData).count() == 1;
+    for (Namespace namespace : state.scanAll(Namespace.all())) {
+      int replicas = namespace.policy().replicas();
+      if (namespace.policy().sites().isUnconstrained()
+          && (replicas == NamespaceSetting.REPLICAS.defaultValue() || (single && replicas == 1))) {
+        state.put(namespace.withAutoReplicas(true));
+      }
+    }
   }
 
   /// Reads the servers from the state, because one may have joined after `supported` was collected.

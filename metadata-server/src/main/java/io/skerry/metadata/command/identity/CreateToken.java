@@ -100,8 +100,8 @@ public record CreateToken(
     CredentialRules.requireValid(state, caller, terms);
     MacSecrets.requireNotRetired(state, macVersion);
     state.put(
-        new Token(
-            hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion, terms));
+        new Token(hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion)
+            .withTerms(terms));
     return Outcome.done((long) macVersion);
   }
 

@@ -46,7 +46,7 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis, String 
     }
     state.put(token.get().usedBy(new Token.Use(applicant, nowMillis)));
     if (token.get().role() == Role.MIRROR && state.get(User.key(token.get().name())).isEmpty()) {
-      state.put(new User(token.get().name(), 0, 0, List.of()));
+      state.put(User.mirror(token.get().name(), token.get().grant().laterNamespacesFrom()));
     }
     if (token.get().deviceKey().isPresent()) {
       state.put(device(token.get()));

@@ -56,6 +56,6 @@ public record RevokeMirrorIdentity(
     return MirrorAccount.parse(caller.principal()).stream()
         .filter(self -> self.namespace().equals(account.namespace()))
         .flatMap(self -> EndMirrorPairing.tokens(state, self).stream())
-        .anyMatch(token -> token.expiresAtMillis() > nowMillis);
+        .anyMatch(token -> token.authorizesPairing(nowMillis));
   }
 }

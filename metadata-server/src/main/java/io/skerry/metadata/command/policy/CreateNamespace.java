@@ -13,6 +13,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
@@ -32,6 +33,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 
@@ -81,7 +83,7 @@ public record CreateNamespace(
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
     SettingsChange change = SettingsChange.of(state, settings, liveness);
-    Namespace.Policy policy = basePolicy();
+    Namespace.Policy policy = basePolicy(state);
     SiteReplicas sites = settings.get(NamespaceSetting.SITES);
     if (!sites.isUnconstrained()) {
       SiteRules.requireMigrationComplete(state, sites);
@@ -99,16 +101,17 @@ public record CreateNamespace(
     Namespace namespace =
         new Namespace(id, name, uid, gid, bits, dataGroup, policy, wrappedKey.bytes(), 1)
             .withRoles(GrantRole.withDefaultRole(Roles.OPEN, defaultRole));
-    change.apply(namespace, impliedDefaults(policy));
+    change.apply(namespace, impliedDefaults(state, policy), policy);
     ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) id);
   }
 
   /// Returns the defaults that depend on other settings or on the cluster.
-  private NamespaceSettings impliedDefaults(Namespace.Policy policy) {
+  private NamespaceSettings impliedDefaults(Overlay state, Namespace.Policy policy) {
     NamespaceSettings defaults =
         NamespaceSettings.of(NamespaceSetting.REPLICAS, policy.replicas())
+            .with(NamespaceSetting.AUTO_REPLICAS, state.hasFormat(FormatLevel.RELEASE_0_2))
             .with(NamespaceSetting.MIN_REPLICAS, policy.minReplicas());
     return settings.get(NamespaceSetting.SITES).isUnconstrained()
         ? defaults
@@ -133,8 +136,8 @@ public record CreateNamespace(
   }
 
   /// Validates the replica counts and the sizes, and fills in their defaults.
-  private Namespace.Policy basePolicy() throws RejectedException {
-    int replicas = replicas();
+  private Namespace.Policy basePolicy(Overlay state) throws RejectedException {
+    int replicas = replicas(state);
     int minReplicas =
         settings
             .find(NamespaceSetting.MIN_REPLICAS)
@@ -158,10 +161,10 @@ public record CreateNamespace(
     return new Namespace.Policy(replicas, minReplicas, block, chunk);
   }
 
-  private int replicas() throws RejectedException {
+  private int replicas(Overlay state) throws RejectedException {
     SiteReplicas sites = settings.get(NamespaceSetting.SITES);
     if (sites.isUnconstrained()) {
-      return settings.get(NamespaceSetting.REPLICAS);
+      return unconstrainedReplicas(state);
     }
     int implied = sites.replicaSites().size();
     int requested = settings.find(NamespaceSetting.REPLICAS).orElse(implied);
@@ -170,6 +173,26 @@ public record CreateNamespace(
           "the site constraint specifies " + implied + " replicas in total, not " + requested);
     }
     return implied;
+  }
+
+  /// Nodes that are down count, so that an outage does not weaken a new namespace. A cluster
+  /// without storage nodes is still being installed, and accepts any count.
+  private int unconstrainedReplicas(Overlay state) throws RejectedException {
+    long nodes = state.clusterMap().nodes().stream().filter(Node::acceptsData).count();
+    int replicas =
+        settings
+            .find(NamespaceSetting.REPLICAS)
+            .orElse(
+                Math.max(
+                    settings.find(NamespaceSetting.MIN_REPLICAS).orElse(1),
+                    Math.clamp(nodes, 1, NamespaceSetting.REPLICAS.defaultValue())));
+    if (nodes > 0 && replicas > nodes) {
+      throw invalid(
+          ("%d replicas need %d storage nodes, but the cluster has %d; add nodes first, or leave"
+                  + " the count unset so that it grows with the cluster")
+              .formatted(replicas, replicas, nodes));
+    }
+    return replicas;
   }
 
   private static RejectedException invalidPolicy(String rule) {

@@ -17,6 +17,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,10 +51,12 @@ final class SettingsChange {
   /// Writes the namespace with its new settings.
   ///
   /// @param current the values of the settings that do not change
-  void apply(Namespace namespace, NamespaceSettings current) throws RejectedException {
+  /// @param before the namespace's policy before the command
+  void apply(Namespace namespace, NamespaceSettings current, Namespace.Policy before)
+      throws RejectedException {
     Namespace updated;
     try {
-      NamespaceSettings settings = current.updatedBy(changes);
+      NamespaceSettings settings = withAutoReplicas(current.updatedBy(changes));
       updated = StoredSettings.write(namespace, settings, findStore(settings));
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
@@ -70,6 +73,9 @@ final class SettingsChange {
       requireEncodable(updated.policy(), scheme.get());
     }
     SiteRules.requireCompatiblePolicy(state, updated.policy());
+    if (!changes.contains(NamespaceSetting.MIN_SITES)) {
+      updated = MinSitesRules.withImpliedMinSites(state, before, updated);
+    }
     if (updated.policy().minSites() > 1
         && (changes.contains(NamespaceSetting.MIN_SITES)
             || changes.contains(NamespaceSetting.VOTERS))) {
@@ -85,6 +91,24 @@ final class SettingsChange {
                 changes.contains(NamespaceSetting.ERASURE_CODING)
                     && !scheme.equals(Optional.of(it)));
     state.put(former.map(updated::withFormerScheme).orElse(updated));
+  }
+
+  /// A replica count that an administrator has chosen, directly or through sites, stays as it is.
+  private NamespaceSettings withAutoReplicas(NamespaceSettings settings) throws RejectedException {
+    boolean constrained = !settings.get(NamespaceSetting.SITES).isUnconstrained();
+    Optional<Boolean> requested = changes.find(NamespaceSetting.AUTO_REPLICAS);
+    if (requested.orElse(false)) {
+      if (constrained) {
+        throw invalid("auto-replicas cannot be combined with sites, which fix the replica count");
+      }
+      if (!state.hasFormat(FormatLevel.RELEASE_0_2)) {
+        throw invalid(FormatLevel.notFinalized("auto-replicas"));
+      }
+    }
+    boolean chosen = constrained || changes.contains(NamespaceSetting.REPLICAS);
+    return chosen && requested.isEmpty()
+        ? settings.with(NamespaceSetting.AUTO_REPLICAS, false)
+        : settings;
   }
 
   private Optional<ExternalStore> findStore(NamespaceSettings settings) throws RejectedException {

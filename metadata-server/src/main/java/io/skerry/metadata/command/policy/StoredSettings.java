@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.policy;
 
 import static io.skerry.proto.settings.NamespaceSetting.ASYNC_SITES;
+import static io.skerry.proto.settings.NamespaceSetting.AUTO_REPLICAS;
 import static io.skerry.proto.settings.NamespaceSetting.CACHE_SITES;
 import static io.skerry.proto.settings.NamespaceSetting.COMPRESSION;
 import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING;
@@ -54,6 +55,7 @@ public final class StoredSettings {
     Namespace.Policy policy = row.policy();
     Optional<ErasureRule> erasure = policy.erasureRule();
     return NamespaceSettings.of(REPLICAS, policy.replicas())
+        .with(AUTO_REPLICAS, row.autoReplicas())
         .with(MIN_REPLICAS, policy.minReplicas())
         .with(MIN_SITES, policy.minSites())
         .with(SITES, policy.sites())
@@ -100,6 +102,7 @@ public final class StoredSettings {
             : row.withSites(settings.get(SITES), settings.get(MIN_REPLICAS));
     long erasureAge = settings.get(ERASURE_CODING_AFTER).toSeconds();
     return writeMirrored(replicated, settings)
+        .withAutoReplicas(settings.get(AUTO_REPLICAS))
         .withMinSites(settings.get(MIN_SITES))
         .withAsyncSites(settings.get(ASYNC_SITES))
         .withCacheSites(settings.get(CACHE_SITES))

@@ -68,7 +68,10 @@ public record UpdateNamespace(
       namespaces.add(Namespaces.requireByName(state, name));
     }
     for (Namespace namespace : new ReplicationChange(state, namespaces, changes).apply()) {
-      change.apply(namespace, StoredSettings.read(namespace, MetadataGroups.of(state, namespace)));
+      change.apply(
+          namespace,
+          StoredSettings.read(namespace, MetadataGroups.of(state, namespace)),
+          state.require(namespace.key(), ErrorCode.STALE).policy());
       if (replicas.contains(namespace.name()) && namespace.replicaSchedule().isPresent()) {
         // The next import lowers the combined schedule if the primary's permits that.
         Namespace changed =

@@ -53,7 +53,7 @@ public final class BackupExpiry {
     this.trustedClock = new TrustedClock(clock, System::nanoTime);
   }
 
-  /// Releases expired backups. Root group only.
+  /// Releases expired backups, except for the last complete one. Root group only.
   public void expire() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.isLeader()) {
       return;
@@ -62,11 +62,9 @@ public final class BackupExpiry {
     if (now.isEmpty()) {
       return;
     }
-    for (Backup backup : rootCache.current().backups()) {
-      if (!backup.isUnfinishedInStore() && backup.expiresAtMillis() <= now.get().toEpochMilli()) {
-        ServiceCommands.submit(replica, new ReleaseBackup(Caller.SERVICE, backup.id()));
-        LOG.atInfo().addKeyValue("backup", backup.id()).log("backup expired");
-      }
+    for (Backup backup : Backup.expired(rootCache.current().backups(), now.get().toEpochMilli())) {
+      ServiceCommands.submit(replica, new ReleaseBackup(Caller.SERVICE, backup.id()));
+      LOG.atInfo().addKeyValue("backup", backup.id()).log("backup expired");
     }
   }
 

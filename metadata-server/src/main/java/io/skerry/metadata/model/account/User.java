@@ -17,6 +17,8 @@ import java.util.List;
 /// @param impersonatedUids users that it may impersonate in file operations, never with superuser
 ///   privileges
 /// @param linkDeleted whether a mirror identity was revoked because its link was deleted
+/// @param laterNamespacesFrom the lowest ID of the namespaces that a mirror identity may link to
+///   its partner; 0 for none
 public record User(
     String name,
     int uid,
@@ -24,7 +26,8 @@ public record User(
     List<Integer> groups,
     long revokedAtMillis,
     List<IdRange> impersonatedUids,
-    boolean linkDeleted)
+    boolean linkDeleted,
+    int laterNamespacesFrom)
     implements Row {
 
   public User {
@@ -34,28 +37,45 @@ public record User(
 
   /// Creates a user with no revoked certificates and no permission to impersonate.
   public User(String name, int uid, int gid, List<Integer> groups) {
-    this(name, uid, gid, groups, 0, List.of(), false);
+    this(name, uid, gid, groups, 0, List.of(), false, 0);
+  }
+
+  /// Creates the row of a mirror identity.
+  public static User mirror(String name, int laterNamespacesFrom) {
+    return new User(name, 0, 0, List.of(), 0, List.of(), false, laterNamespacesFrom);
   }
 
   /// Returns a copy whose certificates issued up to `millis` are revoked.
   public User revokedAt(long millis) {
-    return new User(name, uid, gid, groups, millis, impersonatedUids, linkDeleted);
+    return new User(
+        name, uid, gid, groups, millis, impersonatedUids, linkDeleted, laterNamespacesFrom);
   }
 
   public User withImpersonatedUids(List<IdRange> ranges) {
-    return new User(name, uid, gid, groups, revokedAtMillis, ranges, linkDeleted);
+    return new User(
+        name, uid, gid, groups, revokedAtMillis, ranges, linkDeleted, laterNamespacesFrom);
   }
 
   public User withGroups(List<Integer> gids) {
-    return new User(name, uid, gid, gids, revokedAtMillis, impersonatedUids, linkDeleted);
+    return new User(
+        name, uid, gid, gids, revokedAtMillis, impersonatedUids, linkDeleted, laterNamespacesFrom);
   }
 
   public User withUid(int changed) {
-    return new User(name, changed, gid, groups, revokedAtMillis, impersonatedUids, linkDeleted);
+    return new User(
+        name,
+        changed,
+        gid,
+        groups,
+        revokedAtMillis,
+        impersonatedUids,
+        linkDeleted,
+        laterNamespacesFrom);
   }
 
   public User withLinkDeleted() {
-    return new User(name, uid, gid, groups, revokedAtMillis, impersonatedUids, true);
+    return new User(
+        name, uid, gid, groups, revokedAtMillis, impersonatedUids, true, laterNamespacesFrom);
   }
 
   public boolean isMirror() {

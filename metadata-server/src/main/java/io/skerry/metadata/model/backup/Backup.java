@@ -6,6 +6,8 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import java.util.ArrayList;
+import java.util.List;
 
 /// A backup, for which storage nodes retain chunks that are deleted after it was taken. Stored in
 /// the root group. Expiry is a committed change.
@@ -80,6 +82,24 @@ public record Backup(
     return RowRange.all(Table.BACKUP);
   }
 
+  /// Returns the backups to release at this time, in order. The last complete one is never among
+  /// them.
+  ///
+  /// @param retained oldest first
+  public static List<Backup> expired(List<Backup> retained, long nowMillis) {
+    List<Backup> remaining = new ArrayList<>(retained);
+    List<Backup> expired = new ArrayList<>();
+    for (Backup backup : retained) {
+      if (!backup.isUnfinishedInStore()
+          && backup.expiresAtMillis <= nowMillis
+          && !backup.isLastAmong(remaining)) {
+        remaining.remove(backup);
+        expired.add(backup);
+      }
+    }
+    return expired;
+  }
+
   /// Returns a copy that is marked complete and expires at `untilMillis`.
   public Backup completed(long untilMillis) {
     return new Backup(id, createdAtMillis, untilMillis, createdBy, Phase.COMPLETE, location, store);
@@ -95,6 +115,16 @@ public record Backup(
 
   public boolean complete() {
     return phase == Phase.COMPLETE || phase == Phase.DAMAGED;
+  }
+
+  /// Returns whether this is a complete backup in a store that no other could replace. A damaged
+  /// backup replaces only other damaged ones.
+  public boolean isLastAmong(List<Backup> retained) {
+    return store != 0
+        && complete()
+        && retained.stream()
+            .filter(it -> it.id != id && it.store != 0)
+            .noneMatch(it -> it.phase == Phase.COMPLETE || it.phase == phase);
   }
 
   /// Returns whether storage nodes must retain the chunks that it references.

@@ -17,6 +17,7 @@ import java.util.Optional;
 ///
 /// @param macVersion version of the MAC secret from which the token was derived
 /// @param terms those of the device that joins
+/// @param grant that of the mirror identity that joins
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Token(
     byte[] hash,
@@ -26,7 +27,8 @@ public record Token(
     long expiresAtMillis,
     Optional<Use> use,
     int macVersion,
-    CredentialTerms terms)
+    CredentialTerms terms,
+    MirrorGrant grant)
     implements Row {
 
   /// Creates a token without terms.
@@ -38,7 +40,16 @@ public record Token(
       long expiresAtMillis,
       Optional<Use> use,
       int macVersion) {
-    this(hash, role, name, location, expiresAtMillis, use, macVersion, CredentialTerms.NONE);
+    this(
+        hash,
+        role,
+        name,
+        location,
+        expiresAtMillis,
+        use,
+        macVersion,
+        CredentialTerms.NONE,
+        MirrorGrant.NONE);
   }
 
   /// Records the redemption of a token, timed by the leader's clock.
@@ -75,11 +86,19 @@ public record Token(
 
   public Token usedBy(Use applicant) {
     return new Token(
-        hash, role, name, location, expiresAtMillis, Optional.of(applicant), macVersion, terms);
+        hash,
+        role,
+        name,
+        location,
+        expiresAtMillis,
+        Optional.of(applicant),
+        macVersion,
+        terms,
+        grant);
   }
 
   public Token expiringAt(long millis) {
-    return new Token(hash, role, name, location, millis, use, macVersion, terms);
+    return new Token(hash, role, name, location, millis, use, macVersion, terms, grant);
   }
 
   /// Returns the key of the device that redeems this token. Servers and mirror identities have
@@ -96,7 +115,16 @@ public record Token(
   }
 
   public Token withTerms(CredentialTerms changed) {
-    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, changed);
+    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, changed, grant);
+  }
+
+  public Token withGrant(MirrorGrant changed) {
+    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, terms, changed);
+  }
+
+  /// Returns whether the mirror identity of this token may choose its partner, role and accounts.
+  public boolean authorizesPairing(long nowMillis) {
+    return expiresAtMillis > nowMillis && grant.sponsor().isEmpty();
   }
 
   public String deviceId() {
@@ -125,6 +153,7 @@ public record Token(
         && expiresAtMillis == t.expiresAtMillis
         && macVersion == t.macVersion
         && terms.equals(t.terms)
+        && grant.equals(t.grant)
         && use.equals(t.use);
   }
 

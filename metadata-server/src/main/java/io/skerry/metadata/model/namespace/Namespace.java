@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 /// @param replicaSchedule the snapshots that this cluster takes itself while the namespace is a
 ///   mirror replica; empty if no link has changed `history`, which then applies
 /// @param formerPolicies what earlier policies may have left behind
+/// @param autoReplicas whether the replica count rises as storage nodes join
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -56,7 +57,8 @@ public record Namespace(
     List<String> cacheSites,
     Optional<HistoryPolicy> replicaSchedule,
     FormerPolicies formerPolicies,
-    RateLimits rates)
+    RateLimits rates,
+    boolean autoReplicas)
     implements Row {
   public static final int DEFAULT_MODE = 0755;
 
@@ -95,7 +97,8 @@ public record Namespace(
         List.of(),
         Optional.empty(),
         FormerPolicies.NONE,
-        RateLimits.NONE);
+        RateLimits.NONE,
+        /* autoReplicas= */ false);
   }
 
   /// The earlier policies under which some of the data may still be stored (ADR 0060).
@@ -334,6 +337,12 @@ public record Namespace(
     return copy.build();
   }
 
+  public Namespace withAutoReplicas(boolean changed) {
+    Copy copy = new Copy();
+    copy.autoReplicas = changed;
+    return copy.build();
+  }
+
   public Namespace withQuota(Quota changed) {
     return with(policy, changed, trashSeconds);
   }
@@ -476,6 +485,7 @@ public record Namespace(
         && replicaSchedule.equals(n.replicaSchedule)
         && formerPolicies.equals(n.formerPolicies)
         && rates.equals(n.rates)
+        && autoReplicas == n.autoReplicas
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -507,6 +517,7 @@ public record Namespace(
     Optional<HistoryPolicy> replicaSchedule = replicaSchedule();
     FormerPolicies formerPolicies = formerPolicies();
     RateLimits rates = rates();
+    boolean autoReplicas = autoReplicas();
 
     Namespace build() {
       return new Namespace(
@@ -529,7 +540,8 @@ public record Namespace(
           cacheSites,
           replicaSchedule,
           formerPolicies,
-          rates);
+          rates,
+          autoReplicas);
     }
   }
 }

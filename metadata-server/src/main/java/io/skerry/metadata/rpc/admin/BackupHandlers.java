@@ -54,7 +54,6 @@ import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.store.StoreException;
-import io.skerry.store.StoreKeys.BackupKey;
 import io.skerry.store.StoreRegistry;
 import java.time.Duration;
 import java.util.HashSet;
@@ -156,9 +155,9 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   private ReleaseBackupReply release(ReleaseBackupRequest request) {
     var _ =
         submitAudited(
-            "ReleaseBackup " + request.getBackup(),
+            "ReleaseBackup " + request.getBackup() + (request.getConfirmed() ? " confirmed" : ""),
             request.getId(),
-            caller -> new ReleaseBackup(caller, request.getBackup()));
+            caller -> new ReleaseBackup(caller, request.getBackup(), request.getConfirmed()));
     return ReleaseBackupReply.getDefaultInstance();
   }
 
@@ -206,20 +205,15 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   private FinalizeRestoreReply previewFinalization(RootGroupSnapshot rows) {
     FinalizeRestoreReply.Builder reply = FinalizeRestoreReply.newBuilder();
     for (ExternalStore store : rows.isRestorePending() ? rows.stores() : List.<ExternalStore>of()) {
-      List<BackupKey> known =
-          rows.backups().stream()
-              .filter(it -> it.store() == store.id())
-              .map(StoredBackups::keyOf)
-              .toList();
+
       takeOver(store, stores::testWriting);
       takeOver(
           store,
           id ->
               new StoredBackups(stores.forReading(id))
-                  .list().stream()
-                      .filter(key -> !known.contains(key))
-                      .forEach(key ->
-                          reply.addUnknownBackupsBuilder().setStore(store.name()).setId(key.id())));
+                  .listExcept(rows.backups(), id)
+                  .forEach(key ->
+                      reply.addUnknownBackupsBuilder().setStore(store.name()).setId(key.id())));
     }
     return reply.build();
   }

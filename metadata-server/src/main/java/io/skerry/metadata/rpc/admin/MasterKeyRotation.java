@@ -79,6 +79,9 @@ final class MasterKeyRotation {
     }
     awaitReload(newest.name());
     requireOnAllServers(newest.name());
+    if (!current.name().equals(newest.name())) {
+      requireSavedCopy(request);
+    }
     ActiveMasterKey activeKey =
         new ActiveMasterKey(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
     List<RotateMasterKey.Rewrapped> secrets = rewrapSecrets(root, current, newest);
@@ -89,6 +92,21 @@ final class MasterKeyRotation {
             () -> mutations.submit(root, caller, request.getId(), rotation));
     rewrapCache.clear();
     return MasterKeyReply.newBuilder().setKey(info(resolver.snapshot())).setChanged(true).build();
+  }
+
+  /// Later backups open only with the new key, so it must already be safe (ADR 0072).
+  private void requireSavedCopy(RotateMasterKeyRequest request) {
+    Optional<String> defect =
+        request.getSavedKeysCount() == 0
+            ? Optional.of("none was given")
+            : keys.masterKeys().defectOfCopy(request.getSavedKeysList(), request.getSavedPath());
+    if (defect.isPresent()) {
+      throw RpcException.invalid(
+          "later backups open only with a saved copy of the new key, but "
+              + defect.get()
+              + "; copy the servers' key file to a safe place outside the cluster, then run:"
+              + " skerry key rotate --master --saved-key COPY");
+    }
   }
 
   private List<RotateMasterKey.Rewrapped> rewrapSecrets(

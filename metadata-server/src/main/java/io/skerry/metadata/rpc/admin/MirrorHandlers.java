@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.mirror.AcquireMirror;
 import io.skerry.metadata.command.mirror.CopySnapshots;
+import io.skerry.metadata.command.mirror.CreateLaterMirror;
 import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
 import io.skerry.metadata.command.mirror.DeleteMirror;
@@ -20,6 +21,7 @@ import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
@@ -38,6 +40,7 @@ import io.skerry.proto.mirror.RecoveryPointInfo;
 import io.skerry.proto.mirror.StatementBody;
 import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.CopyMirrorSnapshotsRequest;
+import io.skerry.proto.rpc.CreateLaterMirrorRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
 import io.skerry.proto.rpc.ListMirrorsReply;
@@ -71,8 +74,10 @@ public final class MirrorHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
+  private final LaterNamespaceCalls later;
 
-  public MirrorHandlers(HandlerDependencies shared) {
+  public MirrorHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+    this.later = new LaterNamespaceCalls(shared, servers);
     this.statements = new Statements(shared);
     this.resolver = shared.resolver();
     this.calls = shared.calls();
@@ -92,6 +97,9 @@ public final class MirrorHandlers implements BindableService {
         .unary(MirrorServiceGrpc.getCopyMirrorSnapshotsMethod(), this::copySnapshots)
         .unary(MirrorServiceGrpc.getReportMirrorMethod(), this::report)
         .unary(MirrorServiceGrpc.getDeleteMirrorMethod(), this::delete)
+        .unary(MirrorServiceGrpc.getListLaterNamespacesMethod(), later::list)
+        .unary(MirrorServiceGrpc.getCreateLaterTokenMethod(), later::createToken)
+        .unary(MirrorServiceGrpc.getCreateLaterMirrorMethod(), this::createLater)
         .build();
   }
 
@@ -166,6 +174,22 @@ public final class MirrorHandlers implements BindableService {
             config,
             request.getLeaf(),
             request.getAllowLeavingSites());
+    requireUniqueInOtherGroups(side, command);
+    return Audit.recordChange(
+        "CreateMirror " + side.describe() + describe(config), () -> apply(side, command));
+  }
+
+  private MirrorInfo createLater(CreateLaterMirrorRequest request) {
+    Side side = resolve(request.getLink());
+    CreateLaterMirror command = later.creation(side.access(), request);
+    CreateMirror row = command.creation(resolver.locate(side.request().getNamespace()).namespace());
+    requireUniqueInOtherGroups(side, row);
+    return Audit.recordChange(
+        "CreateLaterMirror " + side.describe() + describe(row.config()),
+        () -> apply(side, command));
+  }
+
+  private void requireUniqueInOtherGroups(Side side, CreateMirror command) {
     for (GroupReplica other : resolver.groups().data()) {
       if (other.group() != side.replica().group()) {
         calls.read(
@@ -176,8 +200,6 @@ public final class MirrorHandlers implements BindableService {
             });
       }
     }
-    return Audit.recordChange(
-        "CreateMirror " + side.describe() + describe(config), () -> apply(side, command));
   }
 
   private MirrorInfo update(UpdateMirrorRequest request) {

@@ -287,7 +287,8 @@ public final class RequestResolver {
     PeerIdentity identity = identity();
     return identity.role() == Role.MIRROR
         && snapshot().mirrorTokens(nowMillis).stream()
-            .anyMatch(token -> token.name().equals(identity.name()));
+            .anyMatch(token ->
+                token.name().equals(identity.name()) && token.authorizesPairing(nowMillis));
   }
 
   /// Rejects revoked certificates, and those of suspended accounts and of removed storage nodes and

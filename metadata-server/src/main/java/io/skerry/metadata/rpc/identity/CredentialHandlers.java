@@ -81,7 +81,7 @@ public final class CredentialHandlers implements BindableService {
   private final KeyRing keys;
   private final AdvertisedServers servers;
   private final CredentialIssuer issuer;
-  private final OpenNamespaceCreator buckets;
+  private final DefaultNamespaceCreator buckets;
   private final SecureRandom random = new SecureRandom();
 
   public CredentialHandlers(HandlerDependencies shared, AdvertisedServers servers) {
@@ -91,7 +91,7 @@ public final class CredentialHandlers implements BindableService {
     this.keys = shared.keys();
     this.servers = servers;
     this.issuer = new CredentialIssuer(shared);
-    this.buckets = OpenNamespaceCreator.forBuckets(shared);
+    this.buckets = DefaultNamespaceCreator.forBuckets(shared);
   }
 
   @Override

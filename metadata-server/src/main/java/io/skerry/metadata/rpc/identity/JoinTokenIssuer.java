@@ -1,13 +1,17 @@
 package io.skerry.metadata.rpc.identity;
 
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.identity.CreateMirrorToken;
 import io.skerry.metadata.command.identity.CreateToken;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.cluster.MirrorGrant;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -18,6 +22,7 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
@@ -81,19 +86,48 @@ public final class JoinTokenIssuer {
             expiresAtMillis,
             secret.mac().version(),
             terms);
-    TokenSecret registered =
-        secret.registered(
-            mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
-    JoinToken token = servers.joinToken(registered.bytes());
-    issuer.recordToken(IssuedCredential.Kind.JOIN_TOKEN, role.label() + '/' + name, token);
+    ClientCommand granted =
+        role == Role.MIRROR && request.getLaterNamespaces()
+            ? new CreateMirrorToken(command, Optional.empty())
+            : command;
+    GroupCalls.Applied applied = mutations.submit(root, caller, request.getId(), granted);
     return CreateTokenReply.newBuilder()
-        .setToken(
-            role == Role.MIRROR
-                ? new MirrorToken(MirrorAccount.of(registered.hash(), request.getName()), token)
-                    .text()
-                : token.text())
+        .setToken(text(secret.registered(applied, resolver.snapshot()), role, request.getName()))
         .setExpiresAtMillis(expiresAtMillis)
         .build();
+  }
+
+  /// Creates a mirror token for the calling service, which the caller must have authorized.
+  public String createSponsored(RequestId id, String namespace, MirrorGrant grant) {
+    Caller caller = resolver.caller();
+    TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), id);
+    var token =
+        new CreateToken(
+            Caller.SERVICE,
+            secret.hash(),
+            Role.MIRROR,
+            MirrorAccount.of(secret.hash(), namespace).name(),
+            new Node.Location("", ""),
+            mutations.nowMillis() + MirrorGrant.SPONSORED_TTL.toMillis(),
+            secret.mac().version());
+    GroupCalls.Applied applied =
+        mutations.submit(
+            resolver.root(), caller, id, new CreateMirrorToken(token, Optional.of(grant)));
+    return text(secret.registered(applied, resolver.snapshot()), Role.MIRROR, namespace);
+  }
+
+  /// Records the token and returns its text.
+  ///
+  /// @param name for a mirror, the namespace
+  private String text(TokenSecret secret, Role role, String name) {
+    JoinToken token = servers.joinToken(secret.bytes());
+    if (role != Role.MIRROR) {
+      issuer.recordToken(IssuedCredential.Kind.JOIN_TOKEN, role.label() + '/' + name, token);
+      return token.text();
+    }
+    MirrorAccount account = MirrorAccount.of(secret.hash(), name);
+    issuer.recordToken(IssuedCredential.Kind.JOIN_TOKEN, account.principal(), token);
+    return new MirrorToken(account, token).text();
   }
 
   /// Returns whether a user's unlimited device or browser asks for a token for the same user.

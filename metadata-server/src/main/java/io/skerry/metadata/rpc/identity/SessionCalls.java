@@ -37,13 +37,13 @@ final class SessionCalls {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final GatewayCertificateIssuer issuer;
-  private final OpenNamespaceCreator homes;
+  private final DefaultNamespaceCreator homes;
 
   SessionCalls(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.issuer = new GatewayCertificateIssuer(shared, servers);
-    this.homes = OpenNamespaceCreator.forHomes(shared);
+    this.homes = DefaultNamespaceCreator.forHomes(shared);
   }
 
   CreateSessionReply create(CreateSessionRequest request) {

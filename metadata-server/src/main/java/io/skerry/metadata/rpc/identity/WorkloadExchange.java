@@ -82,7 +82,7 @@ final class WorkloadExchange {
     }
     Accepted accepted = accept("IssueTemporaryKey", request.getUser(), request.getWorkloadToken());
     Credential binding = accepted.binding();
-    var _ = OpenNamespaceCreator.forBuckets(shared).createIfMissing(root);
+    var _ = DefaultNamespaceCreator.forBuckets(shared).createIfMissing(root);
     Secret mac = accepted.rows().newestMacSecret();
     long expires = Math.min(accepted.nowMillis() + ttlMillis, binding.expiresAtMillis());
     TemporaryKey key = new TemporaryKey(binding.id(), mac.version(), expires);

@@ -3,9 +3,12 @@ package io.skerry.metadata.rpc.rollback;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.backup.StoredBackups;
 import io.skerry.metadata.command.rollback.AcknowledgeRollback;
 import io.skerry.metadata.command.withdrawal.EndReview;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.rollback.PartnerToken;
+import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
@@ -22,18 +25,24 @@ import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ProgressExchange;
 import io.skerry.proto.rpc.RollbackServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.store.StoreException;
+import io.skerry.store.StoreRegistry;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 
 /// gRPC handlers for the witnesses of a rollback and for what administrators confirm afterward.
 public final class RollbackHandlers implements BindableService {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final ProgressTokens tokens;
+  private final StoreRegistry stores;
 
   public RollbackHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.tokens = new ProgressTokens(shared);
+    this.stores = shared.stores();
   }
 
   @Override
@@ -94,13 +103,36 @@ public final class RollbackHandlers implements BindableService {
   }
 
   private MutationReply acknowledge(AcknowledgeRollbackRequest request) {
+    BlockingPolicy.requireBlockingThread();
     return Audit.recordChange(
         "AcknowledgeRollback" + (request.getForce() ? " force" : ""),
         () -> {
           GroupReplica root = resolver.root();
           Caller caller = resolver.requireAdmin();
+          if (!request.getConfirmed()
+              && root.readApplied(view -> view.rollback().pausesGarbageCollection())) {
+            requireNoUnknownBackups(resolver.snapshot());
+          }
           var command = new AcknowledgeRollback(mutations.nowMillis(), caller, request.getForce());
           return mutations.submit(root, caller, request.getId(), command).toReply();
         });
+  }
+
+  /// The backups that the cluster does not know are deleted once garbage collection resumes.
+  private void requireNoUnknownBackups(RootGroupSnapshot rows) {
+    List<String> deleted = new ArrayList<>();
+    for (ExternalStore store : rows.stores()) {
+      try {
+        new StoredBackups(stores.forReading(store.id()))
+            .listExcept(rows.backups(), store.id())
+            .forEach(key -> deleted.add("backup " + key.id() + " in store " + store.name()));
+      } catch (StoreException e) {
+        deleted.add("any newer backups in the unavailable store " + store.name());
+      }
+    }
+    if (!deleted.isEmpty()) {
+      throw new RpcException(
+          ErrorCode.UNCONFIRMED, "this permanently deletes " + String.join(", ", deleted));
+    }
   }
 }

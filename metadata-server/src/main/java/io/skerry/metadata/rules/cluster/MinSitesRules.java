@@ -15,6 +15,34 @@ import java.util.List;
 public final class MinSitesRules {
   private MinSitesRules() {}
 
+  /// Sets `min-sites` to 2 if a change spreads a namespace's writes over several sites for the
+  /// first time (ADR 0073).
+  ///
+  /// @throws RejectedException if the namespace would still not survive the loss of a site
+  public static Namespace withImpliedMinSites(
+      Overlay state, Namespace.Policy before, Namespace changed) throws RejectedException {
+    Namespace.Policy after = changed.policy();
+    if (after.minSites() > 1 || spansSites(before) || !spansSites(after)) {
+      return changed;
+    }
+    Namespace implied = changed.withMinSites(2);
+    try {
+      requireCompatible(implied.policy());
+      requireServers(state, implied);
+    } catch (RejectedException e) {
+      throw invalid(
+          ("sites=%s would not survive the loss of a site: %s. To accept that this can stop the"
+                  + " namespace and lose acknowledged writes, set min-sites=1")
+              .formatted(after.sites(), e.getMessage()));
+    }
+    return implied;
+  }
+
+  private static boolean spansSites(Namespace.Policy policy) {
+    return policy.sites().names().stream().filter(it -> !policy.asyncSites().contains(it)).count()
+        > 1;
+  }
+
   /// Checks the settings that determine where data is stored.
   static void requireCompatible(Namespace.Policy policy) throws RejectedException {
     if (policy.minSites() > policy.replicas()) {

@@ -62,6 +62,34 @@ class StoreBackupCommandsTest {
   }
 
   @Test
+  void lastCompleteBackupIsReleasedOnlyWithAConfirmation() {
+    long older = finish(begin(ADMIN, 1, Backup.NEVER), 2);
+    long damaged = finish(begin(ADMIN, 3, Backup.NEVER), 4);
+    fixture.runOk(new RecordBackupCheck(damaged, /* damaged= */ true));
+    long metadata = scheduledMetadataBackup();
+    long unfinished = begin(ADMIN, 5, Backup.NEVER);
+    fixture.assertRejected(ErrorCode.UNCONFIRMED, new ReleaseBackup(ADMIN, older));
+
+    finish(unfinished, 6);
+    for (long id : List.of(older, damaged, metadata)) {
+      fixture.runOk(new ReleaseBackup(ADMIN, id));
+    }
+    fixture.assertRejected(ErrorCode.UNCONFIRMED, new ReleaseBackup(ADMIN, unfinished));
+    fixture.runOk(new ReleaseBackup(ADMIN, unfinished, /* confirmed= */ true));
+    assertEquals(List.of(), retained());
+  }
+
+  @Test
+  void lastCompleteBackupDoesNotExpire() {
+    long older = finish(begin(ADMIN, 1, 10), 2);
+    finish(begin(ADMIN, 3, 10), 4);
+    long metadata = scheduledMetadataBackup();
+
+    List<Backup> expired = Backup.expired(fixture.store().all(Backup.class), 1_000);
+    assertEquals(List.of(older, metadata), expired.stream().map(Backup::id).toList());
+  }
+
+  @Test
   void requestJoinsABackupOnlyUntilItsScanBegins() {
     fixture.assertRejected(ErrorCode.NOT_PERMITTED, new BeginStoreBackup(1, ALICE, 1, 1));
     long first = begin(ADMIN, 1, Backup.NEVER);

@@ -201,7 +201,7 @@ class RootCommandsTest {
         ErrorCode.NOT_PERMITTED, new SetUserGroups(MetadataFixture.ALICE, "carol", List.of()));
 
     assertEquals(
-        new User("carol", 2000, 2000, List.of(3001), 70_000, ranges, false),
+        new User("carol", 2000, 2000, List.of(3001), 70_000, ranges, false, 0),
         root.get(User.key("carol")).orElseThrow());
     runOk(new SetUserGroups(ADMIN, "carol", List.of()));
     assertEquals(List.of(), root.get(User.key("carol")).orElseThrow().groups());
@@ -275,6 +275,9 @@ class RootCommandsTest {
 
   @Test
   void namespacesAreAssignedRoundRobinWithDefaults() {
+    for (String name : List.of("s1", "s2", "s3")) {
+      runOk(register(name, Role.STORAGE, name + ":1"));
+    }
     long before = mapVersion();
     runOk(namespace("one"));
     runOk(namespace("two"));

@@ -182,7 +182,7 @@ class ReplicationChangeTest {
   void constraintThatExcludesTheStoreMustNameIt() throws RejectedException {
     state.put(new ExternalStore(1, "far", "file:/far", "", "", "b", false));
     state.put(demo().withTiering(Optional.of(new Namespace.Tiering(1, "far", Optional.empty()))));
-    set("demo", "sites=a=1,b=1");
+    set("demo", "sites=a=1,b=1", "min-sites=1");
 
     assertRejected("store=none", () -> set("demo", "sites=a=2"));
 

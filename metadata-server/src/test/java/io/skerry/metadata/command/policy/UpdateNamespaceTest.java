@@ -52,10 +52,11 @@ class UpdateNamespaceTest {
     Optional<ErasureRule> rule = Optional.of(new ErasureRule(new ErasureScheme(2, 1), 60));
     state.put(demo().withSites(SiteReplicas.parse("a=2"), 2).withErasureRule(rule));
     SiteReplicas both = SiteReplicas.parse("a=1,b=1");
-    assertThrows(
-        RejectedException.class, () -> update(NamespaceSettings.of(NamespaceSetting.SITES, both)));
+    NamespaceSettings spread =
+        NamespaceSettings.of(NamespaceSetting.SITES, both).with(NamespaceSetting.MIN_SITES, 1);
+    assertThrows(RejectedException.class, () -> update(spread));
     update(
-        NamespaceSettings.of(NamespaceSetting.SITES, both)
+        spread
             .with(NamespaceSetting.REPLICAS, 2)
             .with(NamespaceSetting.ERASURE_CODING, Optional.empty()));
     assertEquals(both, demo().policy().sites());
@@ -92,6 +93,7 @@ class UpdateNamespaceTest {
                     snapshots-weekly=3 versions=5 versions-max-age=9d history-bytes=2G
                     history-rows=5000 leader-site=a voters=x,y,z store=cold keep-local=0s
                     cache-sites=c links=forbidden min-sites=2 max-ops=500 max-bandwidth=20M
+                    auto-replicas=disabled
                     """
                         .strip()
                         .split("\\s+", -1))

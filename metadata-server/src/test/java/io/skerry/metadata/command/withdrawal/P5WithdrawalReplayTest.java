@@ -27,6 +27,7 @@ import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
+import io.skerry.metadata.model.cluster.MirrorGrant;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.rollback.RevocationEntry;
@@ -112,7 +113,8 @@ class P5WithdrawalReplayTest {
             Long.MAX_VALUE,
             Optional.empty(),
             1,
-            terms);
+            terms,
+            MirrorGrant.NONE);
     live.put(token);
     return token;
   }

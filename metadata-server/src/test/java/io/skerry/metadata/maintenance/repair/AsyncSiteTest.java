@@ -89,6 +89,7 @@ class AsyncSiteTest {
     fixture.runOk(
         set(
             NamespaceSettings.of(NamespaceSetting.MIN_REPLICAS, 3)
+                .with(NamespaceSetting.MIN_SITES, 1)
                 .with(NamespaceSetting.ASYNC_SITES, List.of())));
     put(MetadataFixture.clusterMapImport(1).namespaces().getFirst());
     assertRefused(

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// What would be lost if all of a cluster's servers were destroyed. Immutable. The two texts are
 /// for people and may change.
 ///
-/// @param lastBackup the newest backup that contains file data
+/// @param lastBackup the newest backup that contains file data and is not on a server's own disk
 /// @param singleMachine whether all metadata servers and storage nodes have the same host
 /// @param unprotectedBytes file data that is neither in that backup's store nor in a mirrored
 ///   namespace

@@ -6,7 +6,8 @@ public enum NoticeCode implements DiagnosticCode {
   SINGLE_METADATA_REPLICA("The metadata has one replica.", "Add two metadata servers."),
   SINGLE_DATA_REPLICA(
       "A namespace stores one replica of its data.",
-      "Add storage nodes, then raise `replicas` or `sites` with `skerry namespace set`."),
+      "Add storage nodes. Unless it has `auto-replicas`, then raise `replicas` or `sites` with"
+          + " `skerry namespace set`."),
   SINGLE_REPLICA_WRITES(
       "A namespace acknowledges writes after one replica.", "Raise `min-replicas`."),
   SITE_LOSS_STOPS_QUORUM(
@@ -26,7 +27,8 @@ public enum NoticeCode implements DiagnosticCode {
       "Commits wait for an asynchronous site whenever its voter is the leader.",
       "Set `leader-site` to a synchronous site."),
   NO_COMPLETE_BACKUP(
-      "No backup contains file data, so the files would be lost with this machine or cluster.",
+      "No backup with file data is outside the servers' own disks, so the files would be lost with"
+          + " this machine or cluster.",
       "Add a store, then run `skerry backup schedule --store NAME`."),
   COMPLETE_BACKUP_OLD(
       "The last backup with file data is over 36 hours old, and older than two intervals of the "

@@ -31,15 +31,24 @@ public final class NamespaceSetting<T> {
   /// Filled by the constructor, so it must be declared before the settings.
   private static final List<NamespaceSetting<?>> ALL = new ArrayList<>();
 
-  /// The number of replicas of each chunk. It can be lowered, or raised up to the number of running
-  /// storage nodes.
+  /// The number of replicas of each chunk; at most the number of storage nodes.
   public static final NamespaceSetting<Integer> REPLICAS =
       new NamespaceSetting<>(
           "replicas",
           SettingType.count(1, MAX_REPLICAS),
           3,
-          "Replicas of each chunk. Existing data changes in the background. Unless you set it too,"
-              + " min-replicas is lowered to fit, or raised from 1 to 2.");
+          "Replicas of each chunk, at most one per storage node. Existing data changes in the"
+              + " background. Unless you set it too, min-replicas is lowered to fit, or raised"
+              + " from 1 to 2.");
+
+  /// Whether the servers raise [#REPLICAS] toward its default as storage nodes join.
+  public static final NamespaceSetting<Boolean> AUTO_REPLICAS =
+      new NamespaceSetting<>(
+          "auto-replicas",
+          SettingType.toggle("enabled", "disabled"),
+          true,
+          "Add a replica for each storage node that joins, up to 3. Setting replicas or sites"
+              + " disables this.");
 
   /// The number of replicas that must be durable before a write is acknowledged.
   public static final NamespaceSetting<Integer> MIN_REPLICAS =
@@ -59,7 +68,7 @@ public final class NamespaceSetting<T> {
           1,
           "Sites at which a write must be durable before it is acknowledged. While a site is down,"
               + " writes continue at the others and skerry health says so. Needs metadata voters at"
-              + " three sites.");
+              + " three sites. Becomes 2 when sites names several that writes wait for.");
 
   /// The site constraint, which also determines the number of replicas. Removing it keeps that
   /// number.

@@ -109,6 +109,9 @@ public enum ErrorCode {
   QUOTA_RESERVED(131, "EDQUOT", Status.RESOURCE_EXHAUSTED, false, "Disk quota reserved"),
   /// A share was removed or does not exist, but its grantee has access by other means.
   ACCESS_REMAINS(170, "EPERM", Status.FAILED_PRECONDITION, false, "Access remains"),
+  /// The request would delete something irreplaceable, which the message names. Nothing was
+  /// changed. Repeat the request with its confirmation.
+  UNCONFIRMED(190, "EPERM", Status.FAILED_PRECONDITION, false, "Confirmation required"),
   INTERNAL(50, "EIO", Status.INTERNAL, false, "Internal error");
 
   /// The class of an error, named as the gRPC status with which it is sent.

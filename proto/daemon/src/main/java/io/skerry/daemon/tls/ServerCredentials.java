@@ -4,6 +4,7 @@ import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
@@ -14,7 +15,6 @@ import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -157,7 +157,7 @@ public final class ServerCredentials {
 
   private static String text(Path file) throws StartRefusedException {
     try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1);
+      return SavedText.read(file);
     } catch (NoSuchFileException e) {
       throw new StartRefusedException(
           RefusalCode.CREDENTIALS_UNUSABLE, Subject.localPath(file), "no such file: " + file, e);

@@ -54,6 +54,7 @@ final class RoleMethods {
               methods("Access", "ExportAccess ImportAccess ListAccountIds"),
               methods("Access", "ExportWithdrawals ImportWithdrawals"),
               methods("Mirror", "AcquireMirror ReportMirror"),
+              methods("Mirror", "ListLaterNamespaces CreateLaterToken CreateLaterMirror"),
               methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots CopyMirrorSnapshots"),
               methods("Partner", "LocateNamespaces DescribeSite UpdatePartner"),
               methods("Rollback", "KeepPartnerToken ExchangeProgress"),

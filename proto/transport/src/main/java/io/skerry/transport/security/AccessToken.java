@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -22,7 +23,7 @@ public record AccessToken(String user, JoinToken joinToken) implements Secret {
 
   /// Returns whether the text starts with the access token prefix. Does not validate the rest.
   public static boolean hasPrefix(String text) {
-    return text.strip().startsWith(PREFIX);
+    return SavedText.token(text).startsWith(PREFIX);
   }
 
   /// Parses the text form.
@@ -32,7 +33,7 @@ public record AccessToken(String user, JoinToken joinToken) implements Secret {
     if (!hasPrefix(text)) {
       throw new IllegalArgumentException("not an access token: it must begin with " + PREFIX);
     }
-    String[] parts = text.strip().split("\\.", -1);
+    String[] parts = SavedText.token(text).split("\\.", -1);
     if (parts.length != 3) {
       throw new IllegalArgumentException("not an access token: it is incomplete");
     }

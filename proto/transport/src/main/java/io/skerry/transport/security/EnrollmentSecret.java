@@ -1,10 +1,10 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
@@ -32,12 +32,12 @@ public final class EnrollmentSecret {
   /// @throws IOException if the file is unreadable or has fewer than 32 characters
   public static EnrollmentSecret read(Path directory, Role role) throws IOException {
     Path file = directory.resolve(role.label());
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    String text = SavedText.read(file).strip();
     if (text.length() < MIN_LENGTH) {
       throw new IOException(
           file + ": an enrollment secret needs at least " + MIN_LENGTH + " random characters");
     }
-    return new EnrollmentSecret(role, text.getBytes(StandardCharsets.ISO_8859_1));
+    return new EnrollmentSecret(role, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// Returns the role that this secret enrolls.

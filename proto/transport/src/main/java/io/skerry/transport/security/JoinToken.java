@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.Sha256;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
   ///
   /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static JoinToken parse(String text) {
-    String trimmed = text.strip();
+    String trimmed = SavedText.token(text);
     if (trimmed.startsWith(MirrorToken.PREFIX)) {
       throw new IllegalArgumentException(
           "this is a mirror token; use it with skerry mirror create");

@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Secret;
 
@@ -18,7 +19,7 @@ public record MirrorToken(MirrorAccount account, JoinToken joinToken) implements
   ///
   /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static MirrorToken parse(String text) {
-    String trimmed = text.strip();
+    String trimmed = SavedText.token(text);
     if (!trimmed.startsWith(PREFIX)) {
       throw new IllegalArgumentException(
           "not a mirror token; create one at the other cluster: skerry mirror token NAMESPACE");

@@ -91,9 +91,7 @@ final class CsiAuthorize extends Subcommand {
   private void createNamespace(ClusterAdmin cluster, String name) throws IOException {
     NamespaceSpec spec = NamespaceSpec.of(name).withoutHistory();
     cluster.createNamespace(
-        replicas.isPresent()
-            ? spec.with(NamespaceSetting.REPLICAS, replicas.get())
-            : spec.fittedTo(cluster.describe()));
+        replicas.map(it -> spec.with(NamespaceSetting.REPLICAS, it)).orElse(spec));
     terminal().note("created /" + name);
   }
 }

@@ -18,6 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "wipe",
     header = "Stop the local cluster and delete all its data.",
+    description = "Refuses a server that dev start, quickstart or a rehearsal did not create.",
     footer = "  skerry dev wipe")
 public final class DevWipe extends Subcommand {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
@@ -34,6 +35,7 @@ public final class DevWipe extends Subcommand {
     cluster.withLock(() -> {
       StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
       standalone.awaitInitialized();
+      cluster.layout().requireDisposable();
       new GatewayProcess(cluster.layout()).stop();
       if (cluster.exists()) {
         ClusterStop.stop(cluster.processes());

@@ -11,14 +11,12 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.mirror.ChangePreview;
 import io.skerry.mirror.MirrorPairing;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.ShellCommand;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +48,6 @@ import picocli.CommandLine.Parameters;
       "  skerry mirror create data --token-file token --two-way --name paris"
     })
 final class MirrorCreate extends Subcommand {
-  private static final int MAX_TOKEN_BYTES = 4 << 20;
 
   private record Result(
       MirrorLink link,
@@ -105,7 +102,9 @@ final class MirrorCreate extends Subcommand {
   @Option(names = "--json", description = "Print JSON; an array with --all or several namespaces.")
   private boolean json;
 
-  @Option(names = "--all", description = "Link each token's namespace to the one of the same name.")
+  @Option(
+      names = "--all",
+      description = "Link each token's namespace to the one of the same name, and later ones too.")
   private boolean all;
 
   @Option(
@@ -146,7 +145,8 @@ final class MirrorCreate extends Subcommand {
                     settings,
                     ignoreSites,
                     merge,
-                    replace)));
+                    replace,
+                    all)));
     return AdminRunner.run(context(), List.of(), admin -> pair(admin, requests));
   }
 
@@ -240,21 +240,17 @@ final class MirrorCreate extends Subcommand {
     if (text.equals("-") || tokenFile.equals(Optional.of("-"))) {
       // A pasted token ends with its line.
       text =
-          terminal().isInteractive() && !isSeveral() ? Terminal.readFirstLine() : read(System.in);
+          terminal().isInteractive() && !isSeveral()
+              ? Terminal.readFirstLine()
+              : SavedText.read(System.in, "standard input");
     } else if (tokenFile.isPresent()) {
-      try (InputStream in = Files.newInputStream(context().localFile(tokenFile.get()))) {
-        text = read(in);
-      }
+      text = SavedText.read(context().localFile(tokenFile.get()));
     }
     try {
-      return Stream.of(text.strip().split("\\s+")).map(MirrorToken::parse).toList();
+      return Stream.of(SavedText.token(text).split("\\s+")).map(MirrorToken::parse).toList();
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
-  }
-
-  private static String read(InputStream in) throws IOException {
-    return new String(in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8);
   }
 
   private void print(List<MirrorPairing.Result> results) {

@@ -52,6 +52,7 @@ final class MirrorRun extends Subcommand {
 
     Path directory = root.path(context());
     MirrorHost host = new MirrorHost(directory);
+    boolean linked = !once || !names.isEmpty() || host.linkLaterNamespaces(this::log);
     List<String> links = host.links(names);
     for (String name : names) {
       if (!links.contains(name)) {
@@ -66,7 +67,8 @@ final class MirrorRun extends Subcommand {
     try (var signal = new CancelOnSignal()) {
       signal.onSignal(host::stop);
       if (once) {
-        return runOnce(host, links, signal);
+        int exitCode = runOnce(host, links, signal);
+        return linked ? exitCode : ExitCode.FAILED;
       }
       terminal()
           .note((links.isEmpty() ? "waiting for links in " : "serving the links in ") + directory);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Run this at the cluster that accepts connections. Prints one token per namespace, and"
             + " creates missing namespaces. A token's holder can read and change all files"
-            + " in its namespace.",
+            + " in its namespace and, with --all, mirror the namespaces that are created later.",
     footer = {"  skerry mirror token data >token", "  skerry mirror token --all >token"})
 final class MirrorTokenCommand extends Subcommand {
 
@@ -40,7 +40,7 @@ final class MirrorTokenCommand extends Subcommand {
   @Option(names = "--json", description = "Print JSON; an array with --all or several namespaces.")
   private boolean json;
 
-  @Option(names = "--all", description = "Include every namespace of this cluster.")
+  @Option(names = "--all", description = "Include every namespace of this cluster, and later ones.")
   private boolean all;
 
   @Option(
@@ -75,7 +75,11 @@ final class MirrorTokenCommand extends Subcommand {
           List<Result> results = new ArrayList<>();
           for (String name : names) {
             Namespaces.createIfMissing(cluster, name, terminal());
-            results.add(new Result(cluster.mirrors().createToken(name, lifetime), name, lifetime));
+            String token =
+                all
+                    ? cluster.mirrors().createTokenForAll(name, lifetime)
+                    : cluster.mirrors().createToken(name, lifetime);
+            results.add(new Result(token, name, lifetime));
           }
           print(results, lifetime);
         });

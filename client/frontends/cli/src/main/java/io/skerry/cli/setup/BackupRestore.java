@@ -63,8 +63,7 @@ public final class BackupRestore extends Subcommand {
       names = "--master-key",
       paramLabel = "FILE",
       required = true,
-      description =
-          "Master key file containing the key that was active when the backup was created.")
+      description = "Your saved copy of the master key file.")
   private String masterKey = "";
 
   @Option(names = "--dir", paramLabel = "DIR", description = "Output directory (default: skerry).")

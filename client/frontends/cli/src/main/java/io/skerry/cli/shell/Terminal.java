@@ -2,14 +2,13 @@ package io.skerry.cli.shell;
 
 import io.skerry.client.spi.ControlCharacters;
 import io.skerry.json.Json;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.OperatingSystem;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -144,14 +143,12 @@ public final class Terminal {
       return false;
     }
     note(question + " [Y/n]");
-    String answer = input().readLine();
-    return answer != null && answer.strip().matches("(?i)|y|yes");
+    return readLine().filter(answer -> answer.strip().matches("(?i)|y|yes")).isPresent();
   }
 
   void confirm(String prompt, Predicate<String> agrees) throws IOException {
     note(prompt);
-    String answer = input().readLine();
-    if (answer == null || !agrees.test(answer.strip())) {
+    if (readLine().map(String::strip).filter(agrees).isEmpty()) {
       throw CommandException.of("cancelled; nothing was changed");
     }
   }
@@ -167,7 +164,7 @@ public final class Terminal {
         throw CommandException.of("the passwords differ");
       }
     } else {
-      password = Objects.requireNonNullElse(input().readLine(), "");
+      password = readLine().orElse("");
     }
     if (password.isEmpty()) {
       throw CommandException.of("the password is empty");
@@ -190,7 +187,7 @@ public final class Terminal {
       stty("-echo");
       err.print(prompt + ": ");
       err.flush();
-      return Objects.requireNonNullElse(input().readLine(), "");
+      return readLine().orElse("");
     } finally {
       stty("echo");
       Runtime.getRuntime().removeShutdownHook(restore);
@@ -207,17 +204,16 @@ public final class Terminal {
   }
 
   /// Returns the first line of standard input that is not blank, or the empty string.
-  public static String readFirstLine() {
-    return input()
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty())
-        .findFirst()
-        .orElse("");
+  public static String readFirstLine() throws IOException {
+    Optional<String> line;
+    do {
+      line = readLine().map(String::strip);
+    } while (line.filter(String::isEmpty).isPresent());
+    return line.orElse("");
   }
 
-  private static BufferedReader input() {
-    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+  private static Optional<String> readLine() throws IOException {
+    return SavedText.readLine(System.in, "standard input");
   }
 
   public void flush() {

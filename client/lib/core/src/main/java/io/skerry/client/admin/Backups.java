@@ -19,7 +19,8 @@ public interface Backups {
   /// outages, until it is complete or released. If another manual backup to this store is still
   /// uploading, that one is returned, and includes everything committed before this call.
   ///
-  /// @param retention how long to keep it once complete, at most ten years; zero until released
+  /// @param retention how long to keep it once complete, at most ten years; zero until released.
+  ///   The last complete backup does not expire.
   /// @throws SkerryException NOT_FOUND if there is no such store; NOT_PERMITTED if a namespace's
   ///   sites exclude the store, or a restore is not finalized
   /// @throws IllegalArgumentException if `retention` is out of range
@@ -85,7 +86,16 @@ public interface Backups {
 
   /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
   /// longer be restored from it. A backup in a store is deleted, or cancelled if it is unfinished.
-  void release(long id) throws SkerryException;
+  ///
+  /// @throws SkerryException UNCONFIRMED if it is the last complete backup in a store
+  default void release(long id) throws SkerryException {
+    release(id, /* confirmed= */ false);
+  }
+
+  /// Like [#release(long)].
+  ///
+  /// @param confirmed whether to delete even the last complete backup
+  void release(long id, boolean confirmed) throws SkerryException;
 
   /// Returns the schedule, or [BackupSchedule#OFF].
   BackupSchedule schedule() throws SkerryException;

@@ -1,6 +1,8 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +59,17 @@ public interface Keys {
   /// store. Does nothing if there is no newer key. Afterwards, only earlier backups need the
   /// retired key.
   ///
+  /// @param savedCopy the copy of the master key file that is kept outside the cluster, or a pipe;
+  ///   only the names of its keys are sent
   /// @return the master key now in use
+  /// @throws IOException if the copy is unreadable; INVALID_ARGUMENT if it lacks a key that the
+  ///   servers have, or is in the directory of their own file
+  MasterKeyStatus rotateMaster(Path savedCopy) throws IOException;
+
+  /// Like [#rotateMaster(Path)], for a new version of the same key in a key service, which leaves
+  /// the saved copy valid.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if the newest key is another one
   MasterKeyStatus rotateMaster() throws SkerryException;
 
   /// Returns the status of the MAC secret.

@@ -6,6 +6,7 @@ import io.skerry.proto.types.MirrorReport;
 import io.skerry.proto.types.SnapshotOriginal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// This cluster's sides of mirror links. Administrators may use every link; a mirror identity only
@@ -112,6 +113,31 @@ public interface Mirrors {
   /// @param ttl how long the token can be used to pair; at most 30 days
   /// @return the token's text, which is a secret
   String createToken(String namespace, Duration ttl) throws SkerryException;
+
+  /// Like [#createToken], for a mirror of all namespaces: the identity may also link the namespaces
+  /// that are created from now on to the same partner, unless the upgrade is not finalized.
+  String createTokenForAll(String namespace, Duration ttl) throws SkerryException;
+
+  /// Returns the later namespaces that await a link to this link's partner, each with the ID for
+  /// that link. A replica has none. For the identity of a token from [#createTokenForAll].
+  ///
+  /// @throws SkerryException NOT_PERMITTED for another identity, or while the link is paused or
+  ///   changing roles
+  Map<String, String> laterNamespaces(String namespace, String id) throws SkerryException;
+
+  /// Creates a token whose identity can only call [#createLater], within a minute. Unless this side
+  /// is a PRIMARY, a missing namespace is created.
+  ///
+  /// @param id the caller's own link
+  /// @throws SkerryException NOT_PERMITTED if `later` cannot be linked; LOCKED within a minute of
+  ///   another such token
+  String createLaterToken(String id, String later) throws SkerryException;
+
+  /// Creates the side of a later namespace, with the partner, role and settings of the link that
+  /// obtained the caller's token. Takes over a side with this ID that no service has used.
+  ///
+  /// @param leaf whether the namespace must have no other link
+  MirrorLink createLater(String namespace, String id, boolean leaf) throws SkerryException;
 
   /// Lists the valid mirror identities and unused tokens. For administrators only.
   List<MirrorIdentity> identities() throws SkerryException;

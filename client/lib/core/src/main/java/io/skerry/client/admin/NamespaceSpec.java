@@ -62,14 +62,13 @@ public record NamespaceSpec(
     return with(NamespaceSetting.REPLICAS, count).with(NamespaceSetting.MIN_REPLICAS, minCount);
   }
 
-  /// Returns a spec with one replica if the cluster has a single storage node and this spec leaves
-  /// the number open. Otherwise returns this spec.
+  /// Returns this spec.
+  ///
+  /// @deprecated the servers fit the replica count to the cluster unless the spec sets one
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public NamespaceSpec fittedTo(ClusterDescription cluster) {
-    boolean open =
-        !settings.contains(NamespaceSetting.REPLICAS)
-            && settings.find(NamespaceSetting.MIN_REPLICAS).orElse(1) == 1
-            && settings.get(NamespaceSetting.SITES).isUnconstrained();
-    return open && cluster.isSingleNode() ? withReplicas(1, 1) : this;
+    return this;
   }
 
   /// Returns a spec with these block and chunk sizes, in bytes.

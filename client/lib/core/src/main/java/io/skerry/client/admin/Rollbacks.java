@@ -10,8 +10,15 @@ public interface Rollbacks {
   ///
   /// @param force whether to give up the key changes that have not been repeated
   /// @throws SkerryException NOT_FOUND if no rollback is reported; INVALID_ARGUMENT if key changes
-  ///   remain to be repeated
-  void acknowledge(boolean force) throws SkerryException;
+  ///   remain to be repeated; UNCONFIRMED if a store has backups of the lost changes
+  default void acknowledge(boolean force) throws SkerryException {
+    acknowledge(force, /* confirmed= */ false);
+  }
+
+  /// Like [#acknowledge(boolean)].
+  ///
+  /// @param confirmed whether to delete the backups of the lost changes
+  void acknowledge(boolean force, boolean confirmed) throws SkerryException;
 
   /// Admits all users again after a restore or a rollback that may have undone withdrawals of
   /// access. Requires an administrator, who should first have reviewed the accounts.

@@ -4,13 +4,13 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.location.LocationFile;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.FileReplacement;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -87,7 +87,7 @@ public record IdentityFiles(Path certificate, Path key, Path ca) {
     try (FileReplacement replacement = FileReplacement.begin(file, FileProtection.UNCHANGED)) {
       replacement.write(next.getBytes(StandardCharsets.UTF_8));
       replacement.channel().force(true); // now, to keep the time between check and commit short
-      if (!Pem.certificates(Files.readString(file)).equals(expected)) {
+      if (!Pem.certificates(SavedText.read(file)).equals(expected)) {
         return false;
       }
       replacement.commit();
@@ -97,7 +97,7 @@ public record IdentityFiles(Path certificate, Path key, Path ca) {
 
   static String readFile(Path file) throws SkerryException {
     try {
-      return Files.readString(file);
+      return SavedText.read(file);
     } catch (IOException e) {
       throw new SkerryException(
           ErrorCode.UNAUTHENTICATED, "", "cannot read the identity file " + file, e);

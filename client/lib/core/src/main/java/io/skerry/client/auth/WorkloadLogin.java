@@ -3,13 +3,12 @@ package io.skerry.client.auth;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.client.internal.transport.PartnerCall;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.PartnerSite;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.WorkloadAddress;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,16 +99,16 @@ public final class WorkloadLogin extends Login {
   }
 
   private static String read(Path file) throws SkerryException {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_TOKEN_BYTES + 1);
+    String token;
+    try {
+      token = SavedText.read(file).strip();
     } catch (IOException e) {
       String reason = Files.exists(file) ? " is not readable" : " does not exist";
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, "", "the token file " + file + reason, e);
     }
-    String token = new String(bytes, StandardCharsets.US_ASCII).strip();
-    if (bytes.length > MAX_TOKEN_BYTES || !JWT.matcher(token).matches()) {
+
+    if (token.length() > MAX_TOKEN_BYTES || !JWT.matcher(token).matches()) {
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, "", file + " does not contain a signed JWT of up to 15 KiB");
     }

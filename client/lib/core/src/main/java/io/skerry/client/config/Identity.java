@@ -2,12 +2,12 @@ package io.skerry.client.config;
 
 import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.error.IoFailures;
+import io.skerry.proto.files.SavedText;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateExpiredException;
@@ -71,7 +71,7 @@ public record Identity(Path certificate, Path key, Path ca) {
 
   private static String read(Path file) {
     try {
-      return Files.readString(file);
+      return SavedText.read(file);
     } catch (IOException e) {
       throw new ConfigurationException(file + ": " + IoFailures.reason(e));
     }

@@ -1,9 +1,9 @@
 package io.skerry.client.config;
 
 import io.skerry.client.error.IoFailures;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.Spelling;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ public record Yaml(String location, Map<String, Object> values) {
   /// Reads a file whose root is a mapping.
   public static Yaml read(Path file) {
     try {
-      return parse(file.toString(), Files.readString(file));
+      return parse(file.toString(), SavedText.read(file));
     } catch (IOException e) {
       throw new ConfigurationException(file + ": cannot be read: " + IoFailures.reason(e));
     }

@@ -10,6 +10,7 @@ import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.ShellCommand;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.PidFile;
 import io.skerry.provision.ProvisionException;
@@ -46,6 +47,7 @@ public record LocalLayout(Path dir, Runnable onChange) {
           "nodes",
           LocalLayout.INITIALIZING,
           LocalLayout.GROWING,
+          LocalLayout.DISPOSABLE,
           "keys",
           "identities",
           "hints",
@@ -62,6 +64,9 @@ public record LocalLayout(Path dir, Runnable onChange) {
 
   /// Marker file: the conversion of a standalone server to a cluster has not completed.
   public static final String GROWING = "growing";
+
+  /// Marker file: the cluster is for development or a rehearsal, so it may be wiped.
+  static final String DISPOSABLE = "disposable";
 
   /// The version of the directory layout and the servers' data. The earliest builds wrote none.
   private static final String FORMAT = "v3";
@@ -197,6 +202,31 @@ public record LocalLayout(Path dir, Runnable onChange) {
   /// Returns whether the directory has a cluster, possibly an incomplete one.
   public boolean isInUse() {
     return Files.exists(dir.resolve(CREATION_MARKER)) || Files.exists(file());
+  }
+
+  /// Records whether `skerry dev wipe` may delete the cluster.
+  public void setDisposable(boolean disposable) throws IOException {
+    Path marker = dir.resolve(DISPOSABLE);
+    if (disposable) {
+      DurableFiles.replace(
+          marker, "skerry dev wipe may delete this cluster.\n", FileProtection.READABLE);
+    } else if (Files.deleteIfExists(marker)) {
+      DurableFiles.sync(dir);
+    }
+  }
+
+  /// Checks that the directory holds no cluster that may be in production. One whose creation was
+  /// interrupted has no data.
+  ///
+  /// @throws ProvisionException otherwise
+  public void requireDisposable() {
+    if (Files.exists(file()) && !Files.exists(dir.resolve(DISPOSABLE))) {
+      throw ProvisionException.of(
+          ("%s was not created by this version's skerry dev start, quickstart or a rehearsal, so it"
+                  + " may be in production and was left unchanged; to destroy its files and master"
+                  + " key, stop it with %s and delete the directory")
+              .formatted(dir, ShellCommand.of("skerry dev stop --dir %s", dir)));
+    }
   }
 
   /// Deletes the cluster. Its servers must be stopped.

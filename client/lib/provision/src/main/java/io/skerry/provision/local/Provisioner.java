@@ -8,6 +8,7 @@ import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
@@ -25,9 +26,6 @@ public final class Provisioner {
   private static final String NAMESPACE = "demo";
   static final String OWNER = "alice";
   private static final int MAX_JOIN_ATTEMPTS = 5;
-
-  /// The default replica count of a namespace.
-  public static final int REPLICAS = 3;
 
   private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
@@ -97,23 +95,20 @@ public final class Provisioner {
   /// Creates the users alice and bob and the namespace /demo, unless they exist. Everybody is a
   /// writer in it.
   ///
-  /// @param history whether a new namespace has the trash and file versions
-  public void createDemo(int storageNodes, boolean history) throws IOException {
+  /// @param settings those of a new namespace that differ from their defaults
+  public void createDemo(NamespaceSettings settings) throws IOException {
     for (String name : List.of(OWNER, "bob")) {
       ensureUser(name);
     }
     NamespaceSpec spec =
         NamespaceSpec.of(NAMESPACE).withOwner(OWNER).withDefaultRole(NamespaceRole.WRITER);
-    ensureNamespace(history ? spec : spec.withoutHistory(), storageNodes);
+    ensureNamespace(spec.with(settings));
   }
 
-  /// Creates a namespace unless it exists, with at most one replica per storage node.
-  public void ensureNamespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
+  /// Creates a namespace unless it exists.
+  public void ensureNamespace(NamespaceSpec spec) throws SkerryException {
     if (admin.cluster().namespaces().stream().noneMatch(it -> it.name().equals(spec.name()))) {
-      boolean tooFewNodes = storageNodes < REPLICAS;
-      admin
-          .cluster()
-          .createNamespace(tooFewNodes ? spec.withReplicas(storageNodes, storageNodes) : spec);
+      admin.cluster().createNamespace(spec);
     }
   }
 

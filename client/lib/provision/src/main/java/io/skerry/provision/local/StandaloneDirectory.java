@@ -5,6 +5,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.health.RefusalCode;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -53,6 +54,11 @@ public final class StandaloneDirectory implements AutoCloseable {
         throw ProvisionException.usage(
             "--site must be 1 to 63 lower-case letters, digits and inner hyphens");
       }
+    }
+
+    /// Returns whether the server takes any free ports on loopback, as for a trial or a rehearsal.
+    boolean isTemporary() {
+      return port.equals(Optional.of(0)) && host.filter(it -> !it.equals(LocalNode.HOST)).isEmpty();
     }
   }
 
@@ -146,6 +152,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     Files.createFile(marker());
     String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
     syncConfiguration(layout.dir());
+    layout.setDisposable(options.demo() && options.isTemporary());
     layout.write(new Description(name, nodes, options.demo()));
   }
 
@@ -207,9 +214,9 @@ public final class StandaloneDirectory implements AutoCloseable {
         starter.start(node);
       }
       if (description.demo()) {
-        members.createDemo(1, /* history= */ true);
+        members.createDemo(NamespaceSettings.EMPTY);
       } else if (!StandaloneRestore.isMarked(layout)) {
-        members.ensureNamespace(NamespaceSpec.of(NAMESPACE), 1);
+        members.ensureNamespace(NamespaceSpec.of(NAMESPACE));
       }
       layout.write(description);
       syncConfiguration(layout.dir());

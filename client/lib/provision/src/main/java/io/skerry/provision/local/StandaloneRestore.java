@@ -92,6 +92,7 @@ public record StandaloneRestore(
     Path spec = layout.writeInitSpec(nodes, "admin");
     tool.restore(spec, source.pinnedTo(backup), /* standalone= */ true, listener::warning);
     StandaloneDirectory.syncConfiguration(layout.dir());
+    layout.setDisposable(options.isTemporary() && nodes.getFirst().isLoopback());
     layout.write(new LocalLayout.Description(backup.cluster(), nodes, /* demo= */ false));
     String address = nodes.getFirst().address();
     boolean known =

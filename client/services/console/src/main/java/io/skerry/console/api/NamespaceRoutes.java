@@ -112,8 +112,7 @@ public final class NamespaceRoutes {
     cluster.createNamespace(
         NamespaceSpec.of(request.name())
             .withOwner(request.owner())
-            .with(NamespaceSettings.parse(request.settings()))
-            .fittedTo(cluster.describe()));
+            .with(NamespaceSettings.parse(request.settings())));
   }
 
   private List<HistoryLoss> losses(Update request) throws IOException {

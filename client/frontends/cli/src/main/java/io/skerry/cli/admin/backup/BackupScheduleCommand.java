@@ -7,8 +7,10 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.StoreSummary;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,9 +20,8 @@ import picocli.CommandLine.Option;
     name = "schedule",
     header = "Show or change the schedule of automatic backups.",
     description =
-        "With --store, each backup contains all metadata and file data. Otherwise it contains only"
-            + " metadata, which the leading metadata server writes to the backupDir of its"
-            + " configuration. Old backups are deleted only after a newer one is complete.",
+        "Each backup contains all metadata and file data, and goes to the store that --store names."
+            + " Old backups are deleted only after a newer one is complete.",
     footer = {
       "  skerry --as admin backup schedule --store cold",
       "  skerry --as admin backup schedule --every 6h --keep 28",
@@ -42,6 +43,11 @@ public final class BackupScheduleCommand extends Subcommand {
       description = "Number of backups to keep, from 1 to 90 (initially 7).")
   private Optional<Integer> keep = Optional.empty();
 
+  @Option(
+      names = "--metadata-only",
+      description = "Save no file data, and write to the backupDir of the leading metadata server.")
+  private boolean metadataOnly;
+
   @Option(names = "--off", description = "Stop taking backups, and keep the existing ones.")
   private boolean off;
 
@@ -51,9 +57,12 @@ public final class BackupScheduleCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Optional<Duration> interval = every.map(Quantity::parseDuration);
-    boolean change = interval.isPresent() || keep.isPresent() || store.isPresent();
+    boolean change = interval.isPresent() || keep.isPresent() || store.isPresent() || metadataOnly;
     if (off && change) {
-      throw CommandException.usage("--off cannot be combined with --store, --every or --keep");
+      throw CommandException.usage("--off cannot be combined with other changes");
+    }
+    if (metadataOnly && store.isPresent()) {
+      throw CommandException.usage("--metadata-only and --store cannot be combined");
     }
     if (store.filter(String::isEmpty).isPresent()) {
       throw CommandException.usage("--store needs a name; see: skerry store list");
@@ -69,7 +78,7 @@ public final class BackupScheduleCommand extends Subcommand {
             backups.setSchedule(BackupSchedule.OFF);
             terminal().note("existing backups retain data until you run: skerry backup release ID");
           } else if (change) {
-            backups.setSchedule(backups.schedule().with(interval, keep, store));
+            backups.setSchedule(changed(cluster, interval));
           }
           BackupSchedule schedule = backups.schedule();
           print(schedule);
@@ -77,6 +86,24 @@ public final class BackupScheduleCommand extends Subcommand {
             explain(cluster, schedule, change);
           }
         });
+  }
+
+  private BackupSchedule changed(ClusterAdmin cluster, Optional<Duration> interval)
+      throws IOException {
+    BackupSchedule next = cluster.backups().schedule().with(interval, keep, store);
+    if (metadataOnly) {
+      return new BackupSchedule(next.every(), next.keep());
+    }
+    if (next.store().isEmpty()) {
+      List<StoreSummary> stores = cluster.stores().list();
+      throw CommandException.of(
+          "without a store, backups would contain no file data; "
+              + (stores.isEmpty() ? "run skerry store add NAME URL, and then " : "")
+              + "add --store "
+              + (stores.size() == 1 ? stores.getFirst().name() : "NAME")
+              + ", or --metadata-only if that is what you want");
+    }
+    return next;
   }
 
   private void explain(ClusterAdmin cluster, BackupSchedule schedule, boolean changed)

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     header = "Add a key to a master key file without activating it.",
     description = {
       "Metadata servers reload this file (masterKey in conf/metadata.yaml) automatically. Once all"
-          + " of them have the new key, activate it with skerry key rotate --master.",
+          + " of them have the new key, and you have saved a copy, activate it with skerry key"
+          + " rotate --master.",
       "With --transit, the file only refers to an existing key in a HashiCorp Vault or OpenBao"
           + " Transit engine. A missing file is then created, for use with skerry init --master-key"
           + " FILE."
@@ -87,7 +88,8 @@ public final class KeyAdd extends Subcommand {
     store.write(text.with(entry));
     printLine("added master key " + entry.name());
     printLine("next: copy " + store.path() + " to the same path on every metadata server and");
-    printLine("to a safe location outside the cluster, then run: skerry key rotate --master");
+    printLine("over your saved copy outside the cluster, then run:");
+    printLine("  skerry key rotate --master --saved-key COPY");
     return ExitCode.DONE;
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
       "  skerry --as admin key list",
       "  skerry --as admin key rotate /demo",
       "  skerry key add master.key",
-      "  skerry --as admin key rotate --master",
+      "  skerry --as admin key rotate --master --saved-key /safe/master.key",
       "  skerry --as admin key erase /demo --confirm demo"
     })
 public final class KeyCommand {}

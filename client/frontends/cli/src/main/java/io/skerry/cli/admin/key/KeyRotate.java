@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
       "Rotation runs online and does not touch file data. New files use the new key immediately."
           + " The servers rewrap existing file keys in the background and then delete the retired"
           + " key.",
-      "Before rotating the master key, add the new key to every metadata server (skerry key add).",
+      "Before rotating the master key, add the new key to every metadata server (skerry key add),"
+          + " and save a copy of the file outside the cluster. No later backup opens without it.",
       "The previous CA or MAC secret remains valid for the overlap period, or until skerry key"
           + " retire. Join and access tokens created before the rotation are then revoked. A device"
           + " that does not connect during the overlap of a CA rotation must join again."
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry --as admin key rotate /demo",
       "  skerry --as admin key list",
-      "  skerry --as admin key rotate --master",
+      "  skerry --as admin key rotate --master --saved-key /safe/master.key",
       "  skerry --as admin key rotate --ca",
       "  skerry --as admin key rotate --mac --overlap 1h"
     })
@@ -57,6 +58,12 @@ public final class KeyRotate extends Subcommand {
 
   @Option(names = "--master", description = "Activate the most recently added master key.")
   private boolean master;
+
+  @Option(
+      names = "--saved-key",
+      paramLabel = "FILE",
+      description = "With --master: your saved copy of the key file, which must have the new key.")
+  private Optional<String> savedKey = Optional.empty();
 
   @Option(names = "--ca", description = "Replace the certificate authority.")
   private boolean ca;
@@ -77,6 +84,9 @@ public final class KeyRotate extends Subcommand {
   public Integer call() throws IOException {
     if (Stream.of(!namespace.isEmpty(), master, ca, mac).filter(given -> given).count() != 1) {
       throw CommandException.usage("specify one of a namespace, --master, --ca or --mac");
+    }
+    if (savedKey.isPresent() && !master) {
+      throw CommandException.usage("--saved-key applies only to --master");
     }
     Optional<Duration> period = overlap.map(Quantity::parseDuration);
     if (ca) {
@@ -122,7 +132,10 @@ public final class KeyRotate extends Subcommand {
 
   private void rotateMaster(ClusterAdmin cluster) throws IOException {
     int before = cluster.keys().master().version();
-    MasterKeyStatus rotated = cluster.keys().rotateMaster();
+    MasterKeyStatus rotated =
+        savedKey.isPresent()
+            ? cluster.keys().rotateMaster(context().localPath(savedKey.get()))
+            : cluster.keys().rotateMaster();
     if (rotated.version() == before) {
       throw CommandException.of(
           "the newest master key, %s, is already active; add a new one with: skerry key add FILE"
@@ -133,7 +146,8 @@ public final class KeyRotate extends Subcommand {
       return;
     }
     printLine("master key " + rotated.name() + " is now active");
-    printLine("next, run on every metadata server: skerry --as admin key drop FILE");
+    printLine("next, take a new backup; once the older ones are gone, run on every metadata");
+    printLine("server: skerry --as admin key drop FILE");
   }
 
   private int rotateNamespace() throws IOException {

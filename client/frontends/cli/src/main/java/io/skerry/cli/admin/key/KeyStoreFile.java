@@ -3,6 +3,7 @@ package io.skerry.cli.admin.key;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.SavedText;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ record KeyStoreFile(Path path) {
           path + (Files.exists(path) ? ": not a regular file" : ": no such file"));
     }
     try {
-      return KeyStoreText.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
+      return KeyStoreText.parse(SavedText.read(path));
     } catch (IllegalArgumentException e) {
       throw CommandException.of(path + ": " + e.getMessage());
     }

@@ -28,14 +28,14 @@ import picocli.CommandLine.Spec;
     modelTransformer = NamespaceCreate.SettingOptions.class,
     description = {
       "The namespace is private to its owner until \"share add\" or \"namespace grant\" gives",
-      "others access. On a cluster with one storage node, it has one replica by default."
+      "others access. By default, it has one replica per storage node, up to three."
     },
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
       "  skerry --as admin namespace create films --owner alice --compression none",
       "  skerry --as admin namespace create lake --owner alice --dedicated-group",
-      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1",
+      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=2",
       "  skerry --as admin namespace create builds --sites berlin=3,paris=1 --async-sites paris"
     })
 public final class NamespaceCreate extends Subcommand {
@@ -103,15 +103,9 @@ public final class NamespaceCreate extends Subcommand {
     return AdminRunner.run(
         context(),
         cluster -> {
-          NamespaceSpec spec = requested.fittedTo(cluster.describe());
-          boolean single = !spec.equals(requested);
-          NamespaceStatus created = cluster.createNamespace(spec);
+          NamespaceStatus created = cluster.createNamespace(requested);
           String message =
-              "created /"
-                  + created.name()
-                  + ", owner "
-                  + created.owner()
-                  + (single ? ", with one replica because the cluster has one storage node" : "");
+              "created /" + created.name() + ", owner " + created.owner() + redundancy(created);
           String text = json ? Json.text(created) : message + accessHint(created);
           text.lines().forEach(this::printLine);
           cluster.partners().locateNamespaces().namespaces().stream()
@@ -119,10 +113,20 @@ public final class NamespaceCreate extends Subcommand {
               .map(PartnerSite::name)
               .distinct()
               .map(it ->
-                  "/%s is not mirrored to %s until you link it; see: skerry mirror token --help"
+                  ("/%s is not mirrored to %s until you or a mirror of all namespaces link it;"
+                          + " see: skerry mirror status")
                       .formatted(created.name(), it))
               .forEach(terminal()::note);
         });
+  }
+
+  private static String redundancy(NamespaceStatus created) {
+    int replicas = created.get(NamespaceSetting.REPLICAS);
+    return created.get(NamespaceSetting.AUTO_REPLICAS)
+            && replicas < NamespaceSetting.REPLICAS.defaultValue()
+        ? ", with %s until more storage nodes join"
+            .formatted(replicas == 1 ? "one replica" : "two replicas")
+        : "";
   }
 
   private static String accessHint(NamespaceStatus created) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry --as admin namespace set demo trash=90d quota-bytes=500G",
       "  skerry --as admin namespace set demo erasure-coding=rs-4-2 erasure-coding-after=1d",
-      "  skerry --as admin namespace set photos sites=berlin=2,paris=1"
+      "  skerry --as admin namespace set photos sites=berlin=2,paris=2"
     })
 public final class NamespaceSet extends Subcommand {
   private static final int KEY_TABLE_WIDTH = 98;

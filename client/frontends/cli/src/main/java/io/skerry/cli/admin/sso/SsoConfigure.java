@@ -7,11 +7,9 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.SignOn;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.ProviderSettings;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,16 +142,9 @@ public final class SsoConfigure extends Subcommand {
   }
 
   private String read(String file) throws IOException {
-    byte[] bytes;
-    if (file.equals("-")) {
-      bytes = Terminal.readFirstLine().getBytes(StandardCharsets.UTF_8);
-    } else {
-      try (InputStream input = Files.newInputStream(context().localPath(file))) {
-        bytes = input.readNBytes(MAX_FILE_BYTES + 1);
-      }
-    }
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    if (text.isBlank() || bytes.length > MAX_FILE_BYTES) {
+    String text =
+        file.equals("-") ? Terminal.readFirstLine() : SavedText.read(context().localPath(file));
+    if (text.isBlank() || text.length() > MAX_FILE_BYTES) {
       throw CommandException.of(file + ": empty or too large");
     }
     return text;

@@ -5,11 +5,9 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.AccountChange;
 import io.skerry.client.admin.WorkloadTrust;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.types.WorkloadClaims;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,12 +88,10 @@ final class WorkloadBind extends Subcommand {
     if (file.isEmpty()) {
       return "";
     }
-    try (InputStream in = Files.newInputStream(context().localPath(file.get()))) {
-      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-      if (bytes.length == 0 || bytes.length > MAX_FILE_BYTES) {
-        throw CommandException.usage(file.get() + " is empty or larger than 32 KiB");
-      }
-      return new String(bytes, StandardCharsets.UTF_8);
+    String text = SavedText.read(context().localPath(file.get()));
+    if (text.isEmpty() || text.length() > MAX_FILE_BYTES) {
+      throw CommandException.usage(file.get() + " is empty or larger than 32 KiB");
     }
+    return text;
   }
 }

@@ -400,7 +400,7 @@ public final class AdminCalls implements ClusterAdmin {
     return createToken(tokenRequest(role, name, site, rack, ttl));
   }
 
-  private static CreateTokenRequest.Builder tokenRequest(
+  static CreateTokenRequest.Builder tokenRequest(
       Role role, String name, String site, String rack, Duration ttl) {
     return CreateTokenRequest.newBuilder()
         .setRole(WireEnum.ROLE.encode(role))

@@ -286,10 +286,15 @@ final class BackupCalls implements Backups {
   }
 
   @Override
-  public void release(long backup) throws SkerryException {
+  public void release(long backup, boolean confirmed) throws SkerryException {
     calls.administer(
         BackupServiceGrpc.getReleaseMethod(),
-        id -> ReleaseBackupRequest.newBuilder().setId(id).setBackup(backup).build());
+        id ->
+            ReleaseBackupRequest.newBuilder()
+                .setId(id)
+                .setBackup(backup)
+                .setConfirmed(confirmed)
+                .build());
   }
 
   @Override

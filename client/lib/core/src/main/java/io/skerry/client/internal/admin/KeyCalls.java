@@ -11,6 +11,7 @@ import io.skerry.client.admin.OldKeyReport;
 import io.skerry.client.admin.ReencryptionStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.files.SavedText;
 import io.skerry.proto.rpc.CaInfo;
 import io.skerry.proto.rpc.DescribeCaRequest;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
@@ -33,6 +34,10 @@ import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
 import io.skerry.proto.rpc.StartReencryptionRequest;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.KeyStoreText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -225,11 +230,31 @@ final class KeyCalls implements Keys {
   }
 
   @Override
+  public MasterKeyStatus rotateMaster(Path savedCopy) throws IOException {
+    var request = RotateMasterKeyRequest.newBuilder();
+    try {
+      KeyStoreText.parse(SavedText.read(savedCopy))
+          .entries()
+          .forEach(entry -> request.addSavedKeys(entry.name()));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(savedCopy + ": " + e.getMessage(), e);
+    }
+    if (Files.isRegularFile(savedCopy)) {
+      request.setSavedPath(savedCopy.toRealPath().toString());
+    }
+    return rotateMaster(request);
+  }
+
+  @Override
   public MasterKeyStatus rotateMaster() throws SkerryException {
+    return rotateMaster(RotateMasterKeyRequest.newBuilder());
+  }
+
+  private MasterKeyStatus rotateMaster(RotateMasterKeyRequest.Builder request)
+      throws SkerryException {
     var reply =
         calls.administer(
-            KeyServiceGrpc.getRotateMasterKeyMethod(),
-            id -> RotateMasterKeyRequest.newBuilder().setId(id).build());
+            KeyServiceGrpc.getRotateMasterKeyMethod(), id -> request.setId(id).build());
     return status(reply.getKey());
   }
 

@@ -13,6 +13,8 @@ import io.skerry.proto.mirror.SignedStatement;
 import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CopyMirrorSnapshotsRequest;
+import io.skerry.proto.rpc.CreateLaterMirrorRequest;
+import io.skerry.proto.rpc.CreateLaterTokenRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.EndMirrorPairingRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
@@ -36,8 +38,10 @@ import io.skerry.proto.wire.MirrorMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Implements [Mirrors] with requests to the leader of each namespace's metadata group.
@@ -237,6 +241,46 @@ final class MirrorCalls implements Mirrors {
   @Override
   public String createToken(String namespace, Duration ttl) throws SkerryException {
     return cluster.createJoinToken(Role.MIRROR, namespace, "", "", ttl);
+  }
+
+  @Override
+  public String createTokenForAll(String namespace, Duration ttl) throws SkerryException {
+    var request =
+        AdminCalls.tokenRequest(Role.MIRROR, namespace, "", "", ttl).setLaterNamespaces(true);
+    return calls
+        .administer(ClusterServiceGrpc.getCreateTokenMethod(), id -> request.setId(id).build())
+        .getToken();
+  }
+
+  @Override
+  public Map<String, String> laterNamespaces(String namespace, String id) throws SkerryException {
+    var request = GetMirrorRequest.newBuilder().setNamespace(namespace).setLinkId(id).build();
+    return new TreeMap<>(
+        calls
+            .queryGroup(namespace, MirrorServiceGrpc.getListLaterNamespacesMethod(), request)
+            .getLinkIdsMap());
+  }
+
+  @Override
+  public String createLaterToken(String id, String later) throws SkerryException {
+    var sponsor = MirrorMutation.newBuilder().setLinkId(id);
+    var request = CreateLaterTokenRequest.newBuilder().setNamespace(later);
+    return calls
+        .administer(
+            MirrorServiceGrpc.getCreateLaterTokenMethod(),
+            it -> request.setSponsor(sponsor.setId(it)).build())
+        .getToken();
+  }
+
+  @Override
+  public MirrorLink createLater(String namespace, String id, boolean leaf) throws SkerryException {
+    var request = CreateLaterMirrorRequest.newBuilder().setLeaf(leaf);
+    return MirrorMapper.link(
+        mutate(
+            namespace,
+            id,
+            MirrorServiceGrpc.getCreateLaterMirrorMethod(),
+            it -> request.setLink(it).build()));
   }
 
   @Override

@@ -13,10 +13,15 @@ import io.skerry.proto.rpc.RollbackServiceGrpc;
 /// Implements [Rollbacks] with requests to the root group.
 record RollbackCalls(MetadataCalls calls) implements Rollbacks {
   @Override
-  public void acknowledge(boolean force) throws SkerryException {
+  public void acknowledge(boolean force, boolean confirmed) throws SkerryException {
     calls.administer(
         RollbackServiceGrpc.getAcknowledgeRollbackMethod(),
-        id -> AcknowledgeRollbackRequest.newBuilder().setId(id).setForce(force).build());
+        id ->
+            AcknowledgeRollbackRequest.newBuilder()
+                .setId(id)
+                .setForce(force)
+                .setConfirmed(confirmed)
+                .build());
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
@@ -10,7 +9,6 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.ErrorCode;
@@ -19,48 +17,48 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
-/// Creates a namespace in which everybody is a writer, on demand. An existing namespace is never
-/// changed.
-final class OpenNamespaceCreator {
+/// Creates a namespace with default settings, on demand. An existing namespace is never changed.
+public final class DefaultNamespaceCreator {
 
   private final HandlerDependencies shared;
   private final String name;
   private final int rootMode;
+  private final NamespaceRole everybody;
 
-  private OpenNamespaceCreator(HandlerDependencies shared, String name, int rootMode) {
+  private DefaultNamespaceCreator(
+      HandlerDependencies shared, String name, int rootMode, NamespaceRole everybody) {
     this.shared = shared;
     this.name = name;
     this.rootMode = rootMode;
+    this.everybody = everybody;
   }
 
   /// Every user may create a bucket, and the sticky bit protects it from the others, as in `/tmp`.
-  static OpenNamespaceCreator forBuckets(HandlerDependencies shared) {
-    return new OpenNamespaceCreator(shared, BucketNamespace.NAME, 01777);
+  static DefaultNamespaceCreator forBuckets(HandlerDependencies shared) {
+    return new DefaultNamespaceCreator(shared, BucketNamespace.NAME, 01777, NamespaceRole.WRITER);
   }
 
   /// A user can create only the home directory with that user's name.
-  static OpenNamespaceCreator forHomes(HandlerDependencies shared) {
-    return new OpenNamespaceCreator(shared, HomeNamespace.NAME, 0755);
+  static DefaultNamespaceCreator forHomes(HandlerDependencies shared) {
+    return new DefaultNamespaceCreator(shared, HomeNamespace.NAME, 0755, NamespaceRole.WRITER);
   }
 
-  /// @return whether the namespace exists; false until a storage node has joined, because the
-  ///   replica count depends on whether the cluster is a single server
-  boolean createIfMissing(GroupReplica root) {
+  /// The receiving side of a link is private until the link brings its roles.
+  public static DefaultNamespaceCreator forMirror(HandlerDependencies shared, String name) {
+    return new DefaultNamespaceCreator(shared, name, 0, NamespaceRole.NONE);
+  }
+
+  /// @return whether the namespace exists; false until a storage node has joined
+  public boolean createIfMissing(GroupReplica root) {
     RootGroupSnapshot rows = shared.resolver().snapshot();
     if (rows.namespace(name).isPresent()) {
       return true;
     }
-    long storageNodes = rows.nodes().stream().filter(it -> it.role() == Role.STORAGE).count();
-    if (storageNodes == 0) {
+    if (rows.nodes().stream().noneMatch(it -> it.role() == Role.STORAGE)) {
       return false;
     }
-    long servers = rows.peersIncludingRemoved().stream().filter(Peer::isMember).count();
-    NamespaceSettings settings =
-        storageNodes == 1 && servers <= 1
-            ? NamespaceSettings.of(NamespaceSetting.REPLICAS, 1)
-            : NamespaceSettings.EMPTY;
     try {
-      shared.mutations().submitWithoutSession(root, Caller.SERVICE, command(rows, settings));
+      shared.mutations().submitWithoutSession(root, Caller.SERVICE, command(rows));
       Audit.record(RequestResolver.identity().principal(), "CreateNamespace " + name, "done");
     } catch (RpcException e) {
       if (e.code() != ErrorCode.ALREADY_EXISTS) {
@@ -70,7 +68,7 @@ final class OpenNamespaceCreator {
     return true;
   }
 
-  private CreateNamespace command(RootGroupSnapshot rows, NamespaceSettings settings) {
+  private CreateNamespace command(RootGroupSnapshot rows) {
     return new CreateNamespace(
         Caller.SERVICE,
         name,
@@ -80,9 +78,9 @@ final class OpenNamespaceCreator {
         /* blockBytes= */ 0,
         /* chunkBytes= */ 0,
         shared.keys().newNamespaceKey(rows.macSecrets(), rows.masterVersion()),
-        settings,
+        NamespaceSettings.EMPTY,
         /* dedicatedGroup= */ false,
         new VoterLiveness(List.of(), List.of()),
-        NamespaceRole.WRITER);
+        everybody);
   }
 }
