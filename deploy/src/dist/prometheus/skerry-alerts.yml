@@ -11,6 +11,13 @@ groups:
           summary: "Some files cannot be read or written"
           description: "Run 'skerry health' for the cause and the recommended action."
 
+      - alert: SkerryMassRewrite
+        expr: max(skerry_mass_rewrites) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Many files were replaced with data that looks encrypted"
+          description: "Run 'skerry --as admin health' for the user, the credential and the 'skerry undo' command."
+
       - alert: SkerryRaftNoLeader
         expr: max by (group) (skerry_raft_is_leader) == 0
         for: 1m

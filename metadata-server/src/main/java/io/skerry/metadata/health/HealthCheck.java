@@ -62,6 +62,7 @@ public final class HealthCheck {
   private final External external;
   private final InstantSource clock;
   private final AsyncSiteReport asyncSites;
+  private final RewriteMonitor rewrites;
   private final MovementTracker progress = new MovementTracker(System::nanoTime);
 
   public HealthCheck(
@@ -74,6 +75,7 @@ public final class HealthCheck {
     this.rootCache = rootCache;
     this.heartbeats = heartbeats;
     this.external = external;
+    this.rewrites = new RewriteMonitor(groups, rootCache, clock);
     this.clock = clock;
     this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
@@ -92,6 +94,7 @@ public final class HealthCheck {
   /// @param activities background work in progress
   /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
   ///   status
+  /// @param rewrites the details of the problems with the code `MASS_REWRITE`
   public record Report(
       HealthStatus status,
       List<HealthProblem> problems,
@@ -103,12 +106,18 @@ public final class HealthCheck {
       SyncJobCounts syncJobs,
       MirrorHealth mirrors,
       DataProtection protection,
-      List<StoreHealth> stores) {
+      List<StoreHealth> stores,
+      List<MassRewrite> rewrites) {
     public Report {
       problems = List.copyOf(problems);
       activities = List.copyOf(activities);
       warnings = List.copyOf(warnings);
     }
+  }
+
+  /// Returns the task that finds mass rewrites.
+  public RewriteMonitor rewrites() {
+    return rewrites;
   }
 
   /// Samples repair progress. Called periodically, never concurrently.
@@ -121,6 +130,8 @@ public final class HealthCheck {
   public Report report() {
     RootGroupSnapshot snapshot = rootCache.current();
     List<HealthProblem> problems = new ArrayList<>();
+    List<MassRewrite> rewritten = rewrites.alerts();
+    rewritten.forEach(it -> problems.add(it.anonymousProblem()));
     List<Node> storage = storageNodes(snapshot);
     boolean allHaveLeaders = addServerProblems(snapshot, problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
@@ -165,7 +176,8 @@ public final class HealthCheck {
         syncJobs,
         mirrors,
         protection.protection(),
-        tiering.stores());
+        tiering.stores(),
+        rewritten);
   }
 
   /// Spreading chunks onto a new disk is the only work with a progress line that is not a problem.

@@ -223,7 +223,7 @@ public final class BackgroundTasks {
             antiEntropy.group(replica.group()).orElseThrow()::step));
   }
 
-  /// Creates the health check and starts sampling repair progress for it.
+  /// Creates the health check and starts the tasks that observe the cluster for it.
   public HealthCheck startHealth(
       HeartbeatTracker heartbeats,
       Supplier<Optional<HealthProblem>> backupProblem,
@@ -232,6 +232,7 @@ public final class BackgroundTasks {
     var external = new HealthCheck.External(backupProblem, providerWarning, stores::status);
     HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, external, clock);
     runner.every(always(TEN_SECONDS), "repair progress", health::sampleRepairProgress);
+    runner.every(afterChanges(SECOND), "mass rewrites", health.rewrites()::run);
     return health;
   }
 

@@ -86,6 +86,10 @@ final class Metrics {
         "Missing replicas that await repair. NaN except on the root group leader.",
         () -> gauges.value(HealthCheck.Report::missingReplicas));
     metrics.gauge(
+        "skerry_mass_rewrites",
+        "Mass rewrites that skerry health reports. NaN except on the root group leader.",
+        () -> gauges.value(report -> report.rewrites().size()));
+    metrics.gauge(
         "skerry_sync_jobs_reported",
         "Sync jobs that have reported to the cluster. NaN except on the root group leader.",
         () -> gauges.value(report -> report.syncJobs().total()));

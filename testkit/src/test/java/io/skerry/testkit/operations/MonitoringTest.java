@@ -1,19 +1,28 @@
 package io.skerry.testkit.operations;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
+import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +30,7 @@ import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The probes and metrics follow what happens in the cluster.
 @Tag("e2e")
@@ -99,6 +109,51 @@ class MonitoringTest {
     for (String node : METADATA) {
       await().atMost(TIMEOUT).until(() -> !StatusPages.text(cluster, node).contains("\"usage\""));
     }
+  }
+
+  @Test
+  void aMassRewriteIsReportedWithTheCommandThatEndsIt(@TempDir Path home) throws IOException {
+    byte[] text = "minutes of the meeting\n".repeat(100).getBytes(StandardCharsets.UTF_8);
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice");
+        Skerry bob = cluster.connect("bob")) {
+      admin
+          .cluster()
+          .createNamespace(NamespaceSpec.of("office").withDefaultRole(NamespaceRole.WRITER));
+      alice.files().createDirectory("/office/payroll", 0700);
+      for (int i = 0; i < 20; i++) {
+        Contents.write(alice.files(), "/office/payroll/" + i, text);
+      }
+      for (int i = 0; i < 20; i++) {
+        Contents.overwrite(
+            alice.files(), "/office/payroll/" + i, Contents.of(i, i == 0 ? 600_000 : 3_000));
+      }
+      eventually(() -> assertEquals(1, massRewrites()));
+      HealthProblem alert =
+          HealthQueries.problems(admin.cluster(), ProblemCode.MASS_REWRITE).getFirst();
+      assertTrue(alert.description().startsWith("alice"), alert.description());
+      assertEquals(
+          List.of(alert), HealthQueries.problems(alice.cluster(), ProblemCode.MASS_REWRITE));
+      assertTrue(HealthQueries.hasProblem(bob.cluster(), ProblemCode.MASS_REWRITE));
+      String leader = cluster.awaitLeader(0);
+      for (String shown :
+          List.of(bob.cluster().health().toString(), StatusPages.text(cluster, leader))) {
+        assertFalse(shown.contains("alice") || shown.contains("payroll"), shown);
+      }
+
+      String undo = alert.operatorAction().split("run: skerry ", -1)[1] + " --yes";
+      CliRun.of(cluster, home, List.of("admin")).succeed(undo.split(" "));
+      for (int i = 0; i < 20; i++) {
+        assertArrayEquals(text, Contents.read(alice.files(), "/office/payroll/" + i));
+      }
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !HealthQueries.hasProblem(admin.cluster(), ProblemCode.MASS_REWRITE));
+    }
+  }
+
+  private double massRewrites() throws IOException {
+    return StatusPages.sum(cluster, cluster.awaitLeader(0), "skerry_mass_rewrites");
   }
 
   @Test

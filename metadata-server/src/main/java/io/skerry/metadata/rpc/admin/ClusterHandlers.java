@@ -12,11 +12,13 @@ import io.skerry.metadata.command.identity.SetUserGroups;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
+import io.skerry.metadata.health.MassRewrite;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -181,7 +183,19 @@ public final class ClusterHandlers implements BindableService {
 
   private HealthReply health() {
     return ClusterReplies.health(
-        status.health().report(), RequestResolver.identity().role() == Role.ADMIN);
+        status.health().report(), RequestResolver.identity().role() == Role.ADMIN, this::maySee);
+  }
+
+  private boolean maySee(MassRewrite rewrite) {
+    Role role = RequestResolver.identity().role();
+    Namespace namespace = rewrite.namespace();
+    if ((role != Role.USER && role != Role.ADMIN) || !resolver.isInScope(namespace.name())) {
+      return false;
+    }
+    Caller caller = resolver.caller();
+    return resolver
+        .replica(namespace.group())
+        .readApplied(view -> rewrite.isVisibleTo(view, caller.in(view, namespace)));
   }
 
   private UserReply whoAmI(RootGroupSnapshot rows) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.StoredSettings;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
+import io.skerry.metadata.health.MassRewrite;
 import io.skerry.metadata.health.RollbackReport;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.TelemetryReports;
@@ -21,6 +22,8 @@ import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.GroupInfo;
@@ -47,6 +50,8 @@ import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Converts root group rows to the protobuf responses of administrative calls.
 final class ClusterReplies {
@@ -177,13 +182,20 @@ final class ClusterReplies {
     };
   }
 
-  static HealthReply health(HealthCheck.Report report, boolean administrator) {
+  /// @param visible whether the caller may see who made a mass rewrite, and where
+  static HealthReply health(
+      HealthCheck.Report report, boolean administrator, Predicate<MassRewrite> visible) {
+    Stream<HealthProblem> rewrites =
+        report.rewrites().stream()
+            .map(it -> visible.test(it) ? it.problem() : it.anonymousProblem());
+    Stream<HealthProblem> others =
+        report.problems().stream().filter(it -> it.code() != ProblemCode.MASS_REWRITE);
     return HealthReply.newBuilder()
         .setStatus(WireEnum.HEALTH_STATUS.encode(report.status()))
         .setMissingReplicas(report.missingReplicas())
         .setInconsistent(report.inconsistent())
         .addAllProblems(
-            report.problems().stream()
+            Stream.concat(rewrites, others)
                 .map(it -> administrator ? it : RollbackReport.forOrdinaryUser(it))
                 .distinct()
                 .map(HealthMessages::encode)

@@ -180,7 +180,7 @@ class MassRewriteTest extends TwoClientFixture {
     assertEquals("edited", desktop.disk.read("f"));
 
     for (int i = 0; i < ATTACKED; i++) {
-      cluster.write(path(i), original.get(path(i)));
+      cluster.write(path(i), desktop.disk.read(path(i)));
     }
     converge();
   }
