@@ -121,7 +121,7 @@ class BackupGuideTest {
       skerry put file /data/intact && skerry store add nas file:$PWD/nas
       skerry backup create --store nas          # prints "no known good replica"
       skerry backup list                        # prints "last complete backup: none"
-      skerry backup release 2                   # fails with "the last complete backup; confirm"
+      skerry backup release 2                   # fails with "last complete backup; confirm"
       skerry backup verify                      # fails with "1 chunk(s) were already lost"
       kill -9 $!; wait $!; rm -r skerry-data
       skerry backup restore file:$PWD/nas --master-key safe/master.key --dir skerry-data --port 0

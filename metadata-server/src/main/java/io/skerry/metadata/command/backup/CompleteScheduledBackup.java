@@ -7,6 +7,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import java.util.List;
 
 /// Completes a scheduled metadata backup and, in the same change, releases those that it
 /// supersedes.
@@ -23,15 +24,22 @@ public record CompleteScheduledBackup(long id, long untilMillis, String location
     return outcome;
   }
 
-  /// A backup without file data never supersedes one with file data.
+  /// A backup without file data never supersedes one with file data, and none supersedes the last
+  /// one in another store.
   static void releaseSuperseded(Overlay state, Backup newest) {
     long keep = state.counter(Counter.Kind.BACKUP_KEEP, 0);
     if (keep > 0) { // the schedule may have been removed during the backup
-      state.scanAll(Backup.all()).reversed().stream()
-          .filter(Backup::isScheduled)
-          .filter(it -> newest.store() != 0 || it.store() == 0)
-          .skip(keep)
-          .forEach(old -> state.delete(old.key()));
+      List<Backup> superseded =
+          state.scanAll(Backup.all()).reversed().stream()
+              .filter(Backup::isScheduled)
+              .filter(it -> newest.store() != 0 || it.store() == 0)
+              .skip(keep)
+              .toList();
+      for (Backup old : superseded.reversed()) {
+        if (!old.isLastAmong(state.scanAll(Backup.all()))) {
+          state.delete(old.key());
+        }
+      }
     }
   }
 }

@@ -41,7 +41,7 @@ public record ReleaseBackup(Caller caller, long id, boolean confirmed) implement
     if (!confirmed && backup.isLastAmong(state.scanAll(Backup.all()))) {
       throw new RejectedException(
           ErrorCode.UNCONFIRMED,
-          "this permanently deletes backup " + id + ", which is the last complete backup");
+          "this permanently deletes backup " + id + ", its store's last complete backup");
     }
     state.delete(Backup.key(id));
     MapVersions.bump(state);

@@ -117,13 +117,13 @@ public record Backup(
     return phase == Phase.COMPLETE || phase == Phase.DAMAGED;
   }
 
-  /// Returns whether this is a complete backup in a store that no other could replace. A damaged
-  /// backup replaces only other damaged ones.
+  /// Returns whether this is a complete backup that no other in its store could replace. Another
+  /// store may be less safe, and a damaged backup replaces only other damaged ones.
   public boolean isLastAmong(List<Backup> retained) {
     return store != 0
         && complete()
         && retained.stream()
-            .filter(it -> it.id != id && it.store != 0)
+            .filter(it -> it.id != id && it.store == store)
             .noneMatch(it -> it.phase == Phase.COMPLETE || it.phase == phase);
   }
 

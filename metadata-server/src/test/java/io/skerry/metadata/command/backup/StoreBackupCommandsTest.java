@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
@@ -15,6 +16,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
@@ -77,6 +79,21 @@ class StoreBackupCommandsTest {
     fixture.assertRejected(ErrorCode.UNCONFIRMED, new ReleaseBackup(ADMIN, unfinished));
     fixture.runOk(new ReleaseBackup(ADMIN, unfinished, /* confirmed= */ true));
     assertEquals(List.of(), retained());
+  }
+
+  @Test
+  void backupInAnotherStoreDoesNotReplaceTheLastOne() {
+    put(new Counter(Counter.Kind.BACKUP_KEEP, 0, 1));
+    long remote = finish(begin(Caller.SERVICE, 1, Backup.NEVER), 2);
+    put(new ExternalStore(2, "own-disk", "file:/own", "", "", "a", false));
+    long local = 0;
+    for (int day = 3; day < 6; day++) {
+      Outcome begun = fixture.runOk(new BeginStoreBackup(day, Caller.SERVICE, 2, Backup.NEVER));
+      local = finish(begun.ids().getFirst(), day);
+    }
+
+    assertEquals(List.of(remote, local), retained());
+    fixture.assertRejected(ErrorCode.UNCONFIRMED, new ReleaseBackup(ADMIN, remote));
   }
 
   @Test
