@@ -1,6 +1,7 @@
 package io.skerry.testkit.cluster;
 
 import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.NamespaceRole;
 
 /// Settings for the namespaces of tests that are not about the defaults.
@@ -11,5 +12,10 @@ public final class TestNamespaces {
   /// deleted data is freed at once.
   public static NamespaceSpec plain(String name) {
     return NamespaceSpec.of(name).withDefaultRole(NamespaceRole.WRITER).withoutHistory();
+  }
+
+  /// Returns the defaults, except for the daily snapshot, which appears at an unpredictable moment.
+  public static NamespaceSpec withoutSnapshots(String name) {
+    return NamespaceSpec.of(name).with(NamespaceSetting.SNAPSHOTS_DAILY, 0);
   }
 }

@@ -10,7 +10,6 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.health.HealthStatus;
 import io.skerry.proto.health.ProblemCode;
@@ -19,6 +18,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Files;
@@ -256,7 +256,7 @@ class FullDiskTest {
         new ClusterSpec(1, 3, 1, "256m").withSetting("openFileLease", "2s").withCapacity(64L << 20);
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("small"));
+      admin.cluster().createNamespace(TestNamespaces.withoutSnapshots("small"));
       Contents.write(admin.files(), "/small/deleted", Contents.of(0, 12 << 20));
       admin.files().delete("/small/deleted");
       for (int i = 1; i <= 7; i++) {

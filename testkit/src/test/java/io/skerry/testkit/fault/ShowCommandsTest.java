@@ -71,7 +71,7 @@ class ShowCommandsTest {
 
   @Test
   void namespaceSettingsRoundTripAndChangeAtomically(LocalCluster cluster) throws IOException {
-    text("namespace create tuned");
+    text("namespace create tuned --snapshots-daily=0");
     String defaults = settings("tuned");
     String changed =
         "replicas=3 auto-replicas=disabled min-replicas=1 min-sites=1 sites=anywhere"
@@ -138,7 +138,7 @@ class ShowCommandsTest {
 
   @Test
   void showsNamespaceAndKey() throws IOException {
-    assertEquals(json("namespace create shown"), json("namespace show shown"));
+    assertEquals(json("namespace create shown --snapshots-daily=0"), json("namespace show shown"));
     Files.writeString(cli.home().resolve("file"), "content");
     text("put file /shown/file");
     assertEquals("/shown: key version 1, active", text("key show shown"));
@@ -184,7 +184,7 @@ class ShowCommandsTest {
 
   @Test
   void consoleWritesTheSameJson(LocalCluster cluster) throws IOException {
-    text("namespace create same");
+    text("namespace create same --snapshots-daily=0");
     Files.writeString(cli.home().resolve("same"), "content");
     text("put same /same/file");
     text("put same /same/gone");

@@ -5,11 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skerry.client.ActivityFilter;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.spi.ChangeLog;
-import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -32,9 +31,7 @@ final class TeamFolder implements AutoCloseable {
     alice = cluster.connect("alice");
     bob = cluster.connect("bob");
     // A scheduled snapshot would be taken at an arbitrary point of a test.
-    admin
-        .cluster()
-        .createNamespace(NamespaceSpec.of(namespace).with(NamespaceSetting.SNAPSHOTS_DAILY, 0));
+    admin.cluster().createNamespace(TestNamespaces.withoutSnapshots(namespace));
     admin.files().createDirectory(top, 0755);
     for (String member : List.of("user:alice", "user:bob")) {
       admin.files().shares().add(top, member, NamespaceRole.WRITER, _ -> {});

@@ -47,7 +47,7 @@ class SnapshotManagementTest {
 
   @Test
   void ownerManagesSnapshotsAndReadersListThem() throws IOException {
-    text("--as admin namespace create managed --owner alice --mode 755");
+    text("--as admin namespace create managed --owner alice --mode 755 --snapshots-daily=0");
     text("namespace grant managed everybody writer");
     assertEquals("/managed/.snapshots/a", json("snapshot create managed a").get("path").asString());
     assertFails("snapshot create /managed a", "/managed: Snapshot \"a\" already exists");
@@ -66,7 +66,7 @@ class SnapshotManagementTest {
 
   @Test
   void lockPreventsDeletionAndKeyErasure() throws IOException {
-    text("--as admin namespace create held --owner alice");
+    text("--as admin namespace create held --owner alice --snapshots-daily=0");
     text("snapshot create held a");
     assertFails("snapshot lock held a --until 1d", "not an administrator");
     assertFails("--as admin snapshot lock held a --until 2099-02-30", "invalid time");
@@ -80,10 +80,8 @@ class SnapshotManagementTest {
 
   @Test
   void leaderTakesScheduledSnapshotsAndTheirSpaceIsReclaimed() throws IOException {
-    text("--as admin namespace create weekly --owner alice");
-    text(
-        "--as admin namespace set weekly versions=disabled trash=disabled snapshots-daily=0"
-            + " --force");
+    text("--as admin namespace create weekly --owner alice --snapshots-daily=0");
+    text("--as admin namespace set weekly versions=disabled trash=disabled");
     Files.write(cli.home().resolve("file"), Contents.of(1, 200 << 10));
     text("put file /weekly/file");
     text("--as admin namespace set weekly snapshots-weekly=2 history-bytes=100K");

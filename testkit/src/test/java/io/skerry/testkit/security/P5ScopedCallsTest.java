@@ -16,7 +16,6 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.auth.WorkloadLogin;
 import io.skerry.client.config.ClientConfig;
@@ -32,6 +31,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,7 +136,9 @@ class P5ScopedCallsTest {
       admin
           .cluster()
           .createNamespace(
-              NamespaceSpec.of(namespace).withOwner("alice").withDefaultRole(NamespaceRole.WRITER));
+              TestNamespaces.withoutSnapshots(namespace)
+                  .withOwner("alice")
+                  .withDefaultRole(NamespaceRole.WRITER));
       FileSystem files = alice.files();
       createTree(files);
       long session = owner.openSession(namespace);

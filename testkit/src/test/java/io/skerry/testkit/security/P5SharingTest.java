@@ -71,7 +71,15 @@ class P5SharingTest {
     alice = connect("alice").files();
     bob = connect("bob").files();
     cli = CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
-    cli.succeed("--as", "admin", "namespace", "create", namespace, "--owner", "alice");
+    cli.succeed(
+        "--as",
+        "admin",
+        "namespace",
+        "create",
+        namespace,
+        "--owner",
+        "alice",
+        "--snapshots-daily=0");
     cli.succeed("--as", "admin", "namespace", "set", namespace, "versions=5", "trash=1d");
     cli.succeed("namespace", "grant", namespace, "everybody", "none");
     alice.createDirectory(root + "/private", 0700);
