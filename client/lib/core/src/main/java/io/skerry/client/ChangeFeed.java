@@ -88,6 +88,10 @@ public interface ChangeFeed extends Closeable {
   /// Returns the sequence number of the last event scanned, even if it was filtered out.
   long sequence();
 
+  /// Identifies the server process that opened this feed; 0 for a server of 0.1.0. While it stays
+  /// the same, no restore or rollback has happened.
+  long serverRun();
+
   /// Returns the number of unscanned events in the namespace as of the last response.
   long backlog();
 

@@ -32,6 +32,7 @@ import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ public final class FeedHandlers implements BindableService {
 
   private final RequestResolver resolver;
   private final GroupCalls calls;
+  private final long serverRun = new SecureRandom().nextLong(1, Long.MAX_VALUE);
 
   public FeedHandlers(RequestResolver resolver, GroupCalls calls) {
     this.resolver = resolver;
@@ -201,6 +203,7 @@ public final class FeedHandlers implements BindableService {
         WatchReply.newBuilder()
             .setRoot(start.root().value())
             .setRolledBack(start.rolledBack())
+            .setServerRun(serverRun)
             .setCursor(cursor(location.namespace().id(), page.timeline(), page.last()))
             .setLag(page.lag())
             .setCluster(

@@ -29,6 +29,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
   private final MetadataCalls calls;
   private final RemotePath path;
   private final Root root;
+  private final long serverRun;
   private volatile PosixUser user;
   private volatile boolean complete = true;
   private volatile Cursor cursor;
@@ -47,6 +48,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
                 ? Optional.of(Bookmark.parse(cursor.get()).cursor())
                 : Optional.empty());
     this.root = first.root();
+    this.serverRun = first.serverRun();
     this.user = first.user();
     this.cursor = first.cursor();
     this.backlog = first.backlog();
@@ -178,6 +180,11 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   @Override
+  public long serverRun() {
+    return serverRun;
+  }
+
+  @Override
   public long backlog() {
     return backlog;
   }
@@ -199,7 +206,8 @@ public final class RemoteChangeFeed implements ChangeFeed {
       List<ChangeEvent> events,
       long backlog,
       PosixUser user,
-      boolean incomplete) {
+      boolean incomplete,
+      long serverRun) {
     Page {
       events = List.copyOf(events);
     }
@@ -223,7 +231,8 @@ public final class RemoteChangeFeed implements ChangeFeed {
         List.of(),
         now.cursor().sequence() - from.get().sequence(),
         now.user(),
-        false);
+        false,
+        now.serverRun());
   }
 
   /// Long-polls for the events after a cursor.
@@ -266,7 +275,8 @@ public final class RemoteChangeFeed implements ChangeFeed {
         events,
         reply.getLag(),
         new PosixUser(reply.getUid(), reply.getGid(), reply.getGroupsList()),
-        reply.getIncomplete());
+        reply.getIncomplete(),
+        reply.getServerRun());
   }
 
   private static ChangeEvent event(String watched, FeedEvent event, Cursor cursor) {

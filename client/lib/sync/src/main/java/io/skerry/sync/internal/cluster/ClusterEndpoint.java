@@ -69,6 +69,7 @@ public final class ClusterEndpoint implements Endpoint {
   private volatile int maxDepth = MAX_FEED_DEPTH;
   private volatile boolean missingAsEmpty;
   private volatile boolean missing;
+  private volatile long serverRun;
 
   /// Keeps the inputs of merges outside the cluster.
   public interface MergeInputs {
@@ -310,11 +311,21 @@ public final class ClusterEndpoint implements Endpoint {
       if (!valid) {
         return Optional.empty();
       }
-      handovers.advance(feed.sequence());
+      observe(feed);
       return Optional.of(ClusterRollbacks.position(feed, feed.bookmark(bookmark.orElse(""))));
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
+  }
+
+  private void observe(ChangeFeed feed) {
+    handovers.advance(feed.sequence());
+    serverRun = feed.serverRun();
+  }
+
+  @Override
+  public long serverRun() {
+    return serverRun;
   }
 
   @Override
@@ -328,7 +339,7 @@ public final class ClusterEndpoint implements Endpoint {
       return new Hints(Set.of(""), "");
     }
     try (ChangeFeed feed = files.watch(root)) {
-      handovers.advance(feed.sequence());
+      observe(feed);
       return FeedHints.read(feed, root, cursor);
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);

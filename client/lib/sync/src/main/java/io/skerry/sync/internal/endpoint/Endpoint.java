@@ -52,6 +52,12 @@ public interface Endpoint extends Closeable {
     return Optional.of("");
   }
 
+  /// Identifies the server process that answered the last call of [#position] or [#changes]; 0 if
+  /// that is unknown. A rollback always changes it.
+  default long serverRun() {
+    return 0;
+  }
+
   /// Returns empty if the tree cannot move to a mirror.
   default Optional<Relocatable> relocatable() {
     return Optional.empty();

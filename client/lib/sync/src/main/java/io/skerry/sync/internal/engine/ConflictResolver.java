@@ -15,6 +15,7 @@ import io.skerry.sync.internal.plan.AttributeMerge;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Entries;
 import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.Modes;
 import io.skerry.sync.internal.plan.SharingMerge;
 import io.skerry.sync.internal.plan.Step;
 import io.skerry.sync.internal.plan.TextMerge;
@@ -193,6 +194,7 @@ final class ConflictResolver {
         || !remote.isFile()
         || access.isWithheld(step.item())
         || local.attributes().differsInAccess(remote.attributes())
+        || isOpenedReplacement(step.item())
         || Math.max(local.size(), remote.size()) > TextMerge.MAX_BYTES) {
       return false;
     }
@@ -229,6 +231,15 @@ final class ConflictResolver {
     tracker.changed(step);
     tracker.revisit(path);
     return true;
+  }
+
+  /// Returns whether the remote file is another one with more readers, who must not get the local
+  /// lines.
+  private static boolean isOpenedReplacement(Item item) {
+    Entry before = item.base().remote();
+    Entry now = item.on(Side.REMOTE);
+    return before.id() != now.id()
+        && Modes.restricts(now.attributes().mode(), before.attributes().mode());
   }
 
   /// Completes the user's decisions once the losing versions have reached the local side, which

@@ -19,12 +19,19 @@ final class RollbackGuard {
   /// The last request that the stored position covers. Guarded by this.
   private long covered;
 
+  /// The [Endpoint#serverRun] of the current pass. Guarded by this.
+  private long serverRun;
+
   /// Ends a pass whose base has become invalid.
-  static final class RolledBackException extends IOException {
+  static class RolledBackException extends IOException {
     RolledBackException() {
       super("one side was replaced or restored during the pass; run the sync again");
     }
   }
+
+  /// Ends a pass during which the server has changed. A rollback may have undone what the pass has
+  /// seen or written since it last stored a position, and no position would show that.
+  static final class ServerChangedException extends RolledBackException {}
 
   RollbackGuard(Side side, Endpoint endpoint, SyncState state) {
     this.side = side;
@@ -42,6 +49,10 @@ final class RollbackGuard {
     state.setProperty(GROUP, side.name(), position);
   }
 
+  synchronized void startPass() {
+    serverRun = endpoint.serverRun();
+  }
+
   boolean isRolledBack() throws IOException {
     String stored = stored();
     return !stored.isEmpty() && endpoint.position(stored).isEmpty();
@@ -56,6 +67,10 @@ final class RollbackGuard {
         long latest = requested.get();
         String stored = stored();
         String current = endpoint.position(stored).orElseThrow(RolledBackException::new);
+        if (serverRun != 0 && serverRun != endpoint.serverRun()) {
+          throw new ServerChangedException();
+        }
+        serverRun = endpoint.serverRun();
         if (!current.equals(stored)) {
           state.setProperty(GROUP, side.name(), current);
         }

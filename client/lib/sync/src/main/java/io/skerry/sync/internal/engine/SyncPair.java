@@ -42,6 +42,7 @@ public final class SyncPair implements SyncLoop.Target {
       "combining both sides without deleting anything, so files that only one side has deleted"
           + " return";
   private static final int MAX_HINTS = 20_000;
+  private static final int MAX_SERVER_CHANGES = 10;
 
   private final PairContext pair;
   private final SyncState state;
@@ -310,12 +311,25 @@ public final class SyncPair implements SyncLoop.Target {
   }
 
   private SyncReport runPass(Scan scan, Pass.Mode mode) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return attemptPass(scan, mode);
+      } catch (RollbackGuard.ServerChangedException e) {
+        if (attempt == MAX_SERVER_CHANGES) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private SyncReport attemptPass(Scan scan, Pass.Mode mode) throws IOException {
     String roots = roots();
     if (!roots.equals(state.properties(GROUP).get(ROOTS))) {
       follow(roots);
     }
     collectHints(Side.LOCAL);
     collectHints(Side.REMOTE);
+    pair.guards().forEach(RollbackGuard::startPass);
     pair.remote().relocatable().ifPresent(tree -> state.seenFrom(tree.sequence()));
     boolean usable = isBaseUsable(roots);
     if (!usable && follow(roots)) { // A rollback of the disks has kept the root's identity.

@@ -391,6 +391,27 @@ class FailoverTest extends TwoClientFixture {
   }
 
   @Test
+  void uploadSurvivesARollbackBeforeTheNextRequest() throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    laptop.disk.write("f", "edited");
+    laptop.disk.write("n", "new");
+    Map<String, String> expected = laptop.disk.contents();
+    laptop.remote.once("applied", (call, path) -> cluster.rewind(point, /* restore= */ false));
+
+    assertEquals(expected, converge());
+  }
+
+  @Test
+  void restartOfTheServerDoesNotFailAPass() throws IOException {
+    laptop.disk.write("f", "edited");
+    laptop.disk.delete("d/g");
+    laptop.remote.once("applied", (call, path) -> cluster.serverRun++);
+    laptop.sync();
+
+    assertEquals(Map.of("d", "/", "f", "edited"), cluster.contents());
+  }
+
+  @Test
   void returnToEarlierContentSurvivesASecondFailoverDuringTheRecovery() throws IOException {
     RecoveryPoint point = cluster.recoveryPoint();
     desktop.disk.write("f", "lost");

@@ -65,6 +65,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   private final Map<List<String>, Staged> staging = new HashMap<>();
   private final Random order = new Random(1);
   private long sequence;
+  private long serverRun;
   private String identity = "";
 
   MemoryEndpoint(MemoryTree tree) {
@@ -104,7 +105,13 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     }
     enter("position", "");
     sequence = tree.sequence();
+    serverRun = tree.serverRun;
     return tree.position(earlier);
+  }
+
+  @Override
+  public long serverRun() {
+    return serverRun;
   }
 
   @Override
@@ -170,6 +177,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   public Hints changes(String cursor) throws IOException {
     enter("changes", "");
     sequence = tree.sequence();
+    serverRun = tree.serverRun;
     return tree.changes(cursor);
   }
 

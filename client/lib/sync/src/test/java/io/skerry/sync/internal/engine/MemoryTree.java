@@ -61,6 +61,9 @@ final class MemoryTree {
 
   int umask = 022;
 
+  /// Increases with each restart of a cluster.
+  long serverRun = 1;
+
   /// By the identity of a former root.
   final Map<String, Relocation> relocations = new HashMap<>();
 
@@ -420,6 +423,7 @@ final class MemoryTree {
   }
 
   private void replaceNodes(Map<String, Node> backup) {
+    serverRun += isDisk ? 0 : 1;
     cutPower(0);
     nodes = new TreeMap<>(backup);
   }

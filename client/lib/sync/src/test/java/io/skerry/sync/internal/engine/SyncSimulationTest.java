@@ -66,7 +66,11 @@ class SyncSimulationTest {
     "402138, FAILOVER, false",
     "600351, FAILOVER, false",
     "702400, FAILOVER, false",
+    "5000129, FAILOVER, false",
     "1000025, RESTORE, false",
+    "2000012, RESTORE, false",
+    "2000234, RESTORE, false",
+    "2200005, CONCURRENT, false",
     "5199286990424506332, CONCURRENT, false",
     "20260517, CONCURRENT, true",
     "3353598386856074231, CONCURRENT, false"
