@@ -136,11 +136,11 @@ public final class NamespaceActivityReport {
 
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {
     Instant expiry = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
-    if (TrashEviction.needsEviction(state, namespace, EpochNanos.now(InstantSource.fixed(now)))) {
+    if (TrashEviction.needsEviction(state, namespace)) {
       addLine(
           namespace,
           NoticeCode.TRASH_EVICTION,
-          "is low on quota; evicting the oldest trash entries early");
+          "is low on quota; writes will evict the oldest trash entries");
     } else if (expiry.isBefore(now)) {
       long seconds = Duration.between(expiry, now).toSeconds();
       addLine(

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /// Tests the health activities of a namespace with a trash retention of one hour.
 class NamespaceActivityReportTest {
   private static final long HOUR = 3_600;
-  private static final long DAY = 24 * HOUR;
 
   private final MetadataFixture fixture = new MetadataFixture();
   private long removedNanos;
@@ -65,11 +64,9 @@ class NamespaceActivityReportTest {
   @Test
   void reportsLowQuotaUntilTrashIsEmpty() {
     fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 1)));
-    fixture.runOk(NamespaceUpdates.trash(ADMIN, "demo", 30 * DAY));
-    assertEquals(NoticeCode.TRASH_RETAINED, activitiesAfter(6 * DAY).getFirst().code());
     assertEquals(
         List.of(NoticeCode.TRASH_EVICTION),
-        activitiesAfter(8 * DAY).stream().map(HealthNotice::code).toList());
+        activitiesAfter(0).stream().map(HealthNotice::code).toList());
 
     fixture.runOk(new EmptyTrash(fixture.tick(), ALICE, NAMESPACE, List.of(trashId)));
     assertEquals(List.of(), activitiesAfter(0));

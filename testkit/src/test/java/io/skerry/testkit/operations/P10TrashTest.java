@@ -149,7 +149,7 @@ class P10TrashTest {
   }
 
   @Test
-  void evictionDoesNotEmptyTrashWhileGcIsPaused(LocalCluster cluster) throws Exception {
+  void writeEvictsOnlyWhatItNeedsWhileGcIsPaused(LocalCluster cluster) throws Exception {
     CliRun.of(cluster, home, List.of("admin"));
     try (Skerry admin = cluster.connect("admin")) {
       FileSystem files = admin.files();
@@ -170,8 +170,10 @@ class P10TrashTest {
                 "paused",
                 NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 0L)
                     .with(NamespaceSetting.QUOTA_INODES, 102L));
-        await().atMost(TIMEOUT).until(() -> countTrashEntries("/paused") < 100);
-        await().during(Duration.ofSeconds(3)).until(() -> countTrashEntries("/paused") > 0);
+        for (String name : List.of("fits", "second", "third")) {
+          files.createDirectory("/paused/" + name, 0755);
+        }
+        assertEquals(98, countTrashEntries("/paused"));
         String explained = succeed("explain namespace paused");
         assertTrue(explained.contains("trash: 1d"), explained);
         assertTrue(explained.contains("/paused is low on quota"), explained);

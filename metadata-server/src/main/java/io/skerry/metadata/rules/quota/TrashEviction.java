@@ -1,12 +1,10 @@
 package io.skerry.metadata.rules.quota;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.history.ProtectedHistory;
 import io.skerry.metadata.state.StateReader;
 
-/// Decides whether trash entries must be evicted early, because the namespace quota is nearly
+/// Tells whether writes may soon evict trash entries, because the namespace quota is nearly
 /// exhausted.
 public final class TrashEviction {
   /// A quota is nearly exhausted when less than 1/16 of it is free.
@@ -14,15 +12,10 @@ public final class TrashEviction {
 
   private TrashEviction() {}
 
-  public static boolean needsEviction(StateReader state, Namespace namespace, long nowNanos) {
+  public static boolean needsEviction(StateReader state, Namespace namespace) {
     int id = namespace.id();
-    return (needsEviction(state.counter(Counter.Kind.BYTES_LIVE, id), namespace.quota().bytes())
-            || needsEviction(
-                state.counter(Counter.Kind.INODES_LIVE, id), namespace.quota().inodes()))
-        && state
-            .scan(TrashedInode.after(id, state.counter(Counter.Kind.TRASH_TRIMMED, id)), 1)
-            .stream()
-            .anyMatch(it -> it.removedNanos() < ProtectedHistory.limit(nowNanos));
+    return needsEviction(state.counter(Counter.Kind.BYTES_LIVE, id), namespace.quota().bytes())
+        || needsEviction(state.counter(Counter.Kind.INODES_LIVE, id), namespace.quota().inodes());
   }
 
   private static boolean needsEviction(long usage, long limit) {

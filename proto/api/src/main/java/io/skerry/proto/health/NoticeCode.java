@@ -127,7 +127,7 @@ public enum NoticeCode implements DiagnosticCode {
       "Scheduled snapshots are skipped because a limit has been reached.",
       "Delete snapshots or raise the limit."),
   TRASH_EVICTION(
-      "A namespace is low on quota, so its oldest trash entries are deleted early.",
+      "A namespace is low on quota, so writes will delete its oldest trash entries early.",
       "To keep them, raise the quota."),
   TRASH_PURGE("Expired trash entries are being deleted.", "None."),
   TRASH_RETAINED("Some namespaces have trash entries that have not expired.", "None."),
