@@ -99,16 +99,16 @@ tests:
               summary: "A mirror link is behind, frozen or failing"
               description: "Run 'skerry health' and 'skerry mirror status'."
 
-  - interval: 1m
+  - interval: 5m
     input_series:
       - series: skerry_mass_rewrites{instance="leader"}
         values: 0 0 1
       - series: skerry_mass_rewrites{instance="follower"}
         values: NaN+0x2
     alert_rule_test:
-      - {alertname: SkerryMassRewrite, eval_time: 1m, exp_alerts: []}
+      - {alertname: SkerryMassRewrite, eval_time: 5m, exp_alerts: []}
       - alertname: SkerryMassRewrite
-        eval_time: 2m
+        eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:

@@ -143,7 +143,8 @@ class P1VolumeRollbackTest {
     admin.cluster().keys().retireMac(/* force= */ true);
     await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
     renewPartnerToken(link);
-    site.cluster().kill("m1");
+    // The storage node would start the review first, which shuts out the partner.
+    site.cluster().killAll();
     restore(site.cluster(), snapshot);
     renewPartnerToken(link);
     awaitProblem(admin, "skerry key rotate --mac");

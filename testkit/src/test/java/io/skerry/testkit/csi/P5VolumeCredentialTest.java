@@ -51,6 +51,7 @@ import io.skerry.proto.types.TokenScope.Privilege;
 import io.skerry.proto.types.WorkloadClaims;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.WorkloadAddress;
 import java.io.IOException;
@@ -277,7 +278,9 @@ class P5VolumeCredentialTest {
   @Test
   void userOfTheNamespaceCannotSubstituteDirectories(LocalCluster cluster) throws Exception {
     NamespaceSpec open =
-        NamespaceSpec.of("csi-open").withMode(0777).withDefaultRole(NamespaceRole.WRITER);
+        TestNamespaces.withoutSnapshots("csi-open")
+            .withMode(0777)
+            .withDefaultRole(NamespaceRole.WRITER);
     try (TestDriver driver = new TestDriver(cluster, open, directory);
         Skerry alice = cluster.connect("alice")) {
       String id = driver.create("a");

@@ -2,7 +2,6 @@ package io.skerry.testkit.mirror;
 
 import static io.skerry.proto.settings.NamespaceSetting.INLINE_THRESHOLD;
 import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
-import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_DAILY;
 import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_WEEKLY;
 import static io.skerry.proto.settings.NamespaceSetting.TRASH;
 import static io.skerry.proto.types.NamespaceRole.NONE;
@@ -129,7 +128,7 @@ class MirroredPolicyClusterTest {
 
   private static List<String> snapshots(Site site, String namespace) throws IOException {
     return files(site).snapshots().list(namespace).stream()
-        .filter(it -> !it.name().startsWith("mirror-"))
+        .filter(it -> !it.name().matches("(mirror|auto-daily)-.*")) // Each side has its own.
         .sorted(Comparator.comparingLong(SnapshotStatus::generation))
         .map(it -> it.name() + ' ' + it.created() + ' ' + it.lockedUntil() + ' ' + it.schedule())
         .toList();
@@ -584,7 +583,7 @@ class MirroredPolicyClusterTest {
     sites.startService(link);
     originals.delete("books", "tuesday");
     originals.rename("books", "wednesday", "closing");
-    admin(paris).updateNamespace("books", NamespaceSettings.of(SNAPSHOTS_DAILY, 5));
+    admin(paris).updateNamespace("books", NamespaceSettings.of(SNAPSHOTS_WEEKLY, 5));
     await()
         .atMost(TIMEOUT)
         .until(() ->

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: S3 keys and devices survive key rotations and a restore, and nothing unlisted does. Share
-/// links survive only the rotations.
+/// P5: S3 keys, devices and share links survive key rotations and a restore, and nothing unlisted
+/// does.
 @Tag("e2e")
 class P5CredentialLifetimeTest {
   @TempDir Path directory;
@@ -89,7 +89,7 @@ class P5CredentialLifetimeTest {
         assertEquals("alice", gateway.authenticate(sign(key)).user());
         assertEquals(deviceId(device), currentDevice(alice));
         assertRefused(ErrorCode.NOT_FOUND, () -> gateway.authenticate(sign(laterKey)));
-        assertRefused(ErrorCode.NOT_FOUND, () -> console.openLink(link));
+        assertLinkWorks(console, link);
         try (Skerry unlisted = Skerry.connect(laterDevice)) {
           String reason =
               assertRefused(ErrorCode.UNAUTHENTICATED, () -> unlisted.files().stat("/s3/b"));

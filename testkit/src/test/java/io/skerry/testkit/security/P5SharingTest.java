@@ -466,7 +466,8 @@ class P5SharingTest {
     }
     denied(() -> bob.deleteTreePermanently(team + "/plan"));
     denied(() -> bob.versions().purge(team + "/plan"));
-    denied(() -> bob.trash().empty(team));
+    assertEquals(0, bob.trash().empty(team));
+    assertTrue(alice.trash().list(team).iterator().hasNext());
 
     bob.createSymbolicLink(team + "/reports", "..");
     bob.createSymbolicLink(team + "/inside", "../team/plan");
