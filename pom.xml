@@ -1348,7 +1348,8 @@
       <id>e2e</id>
       <properties>
         <test.tier>e2e</test.tier>
-        <test.tags>e2e</test.tags>
+        <!-- testkit/checks/long-tests runs the others. -->
+        <test.tags>e2e &amp; !long</test.tags>
         <skipITs>false</skipITs>
         <enforcer.skip>true</enforcer.skip>
       </properties>

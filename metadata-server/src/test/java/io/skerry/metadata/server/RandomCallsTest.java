@@ -86,6 +86,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Fuzzes the unary RPCs. No request may cause an internal error, a hang or a memory leak, and the
 /// servers must remain available. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
 @Tag("e2e")
+@Tag("long")
 @Isolated("measures the memory of the process")
 final class RandomCallsTest {
   private static final int CALLS = Integer.getInteger("calls", 3_000);

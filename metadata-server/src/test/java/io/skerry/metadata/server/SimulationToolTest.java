@@ -20,6 +20,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /// Tests the output of `skerry node simulate`.
 @Tag("e2e")
+@Tag("long")
 class SimulationToolTest {
   private static final int NODES = 12_000;
   private static final int DRAINED = 1_000;

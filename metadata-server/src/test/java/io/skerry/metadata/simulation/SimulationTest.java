@@ -38,6 +38,7 @@ class SimulationTest {
 
   @Test
   @Tag("e2e")
+  @Tag("long")
   void replicasMatchModelAndAllOutcomesAreCovered() throws Exception {
     OutcomeCoverage total = new OutcomeCoverage();
     try (ExecutorService threads = Executors.newFixedThreadPool(2)) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// storage nodes keep working after every server in their configuration has been replaced.
 @Order(1)
 @Tag("e2e")
+@Tag("long")
 class P1MetadataServersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

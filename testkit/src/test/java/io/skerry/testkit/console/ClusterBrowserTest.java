@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Follows one cluster on the Overview and Nodes pages, from normal operation to a total outage.
 @Tag("e2e")
+@Tag("long")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith(SharedBrowser.class)
 @ResourceLock(SharedBrowser.LOCK)

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares the file commands with GNU coreutils on generated trees and operands: resulting trees,
 /// exit codes, and the output of `cat` and `du`. `-Dscenarios=N` sets the length of the run.
 @Tag("e2e")
+@Tag("long")
 @Requires({Requires.Feature.ROOT, Requires.Feature.ATTRIBUTE_TOOLS})
 @ExtendWith(SharedCluster.class)
 class CoreutilsDifferentialTest {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the guide "Back up and restore" on a standalone server with default settings. The
 /// server's directory is deleted, and two users compare what their devices see before and after.
 @Tag("e2e")
+@Tag("long")
 @Order(3)
 class BackupGuideTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the guide "Survive the loss of a site" on new standalone servers with default settings.
 /// The first line of each block names its site or user, each with a separate home directory.
 @Tag("e2e")
+@Tag("long")
 @Requires({Requires.Feature.CURL, Requires.Feature.FUSE})
 @Order(3)
 class DisasterRecoveryGuideTest {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P1 under a cluster-wide power failure: all servers lose their unsynced writes at once.
 /// Acknowledged files must be intact and the metadata consistent.
 @Tag("e2e")
+@Tag("long")
 @Requires(Feature.LOOP_DEVICES)
 class P1PowerCutTest {
   private static final int METADATA_MEBIBYTES = 512;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// stay accessible.
 @Order(1)
 @Tag("e2e")
+@Tag("long")
 @Requires(Feature.FAKETIME)
 class ClockSkewTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

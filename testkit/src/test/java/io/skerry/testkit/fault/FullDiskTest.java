@@ -62,6 +62,7 @@ class FullDiskTest {
   }
 
   @Test
+  @Tag("long")
   void fullStorageNodesServeReadsAndRecover() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withProcesses();
     try (LocalCluster cluster =
@@ -96,6 +97,7 @@ class FullDiskTest {
   }
 
   @Test
+  @Tag("long")
   void fullMetadataServersStepDownAndAllowDeletes() throws Exception {
     List<String> all = List.of("m1", "m2", "m3");
     try (LocalCluster cluster =

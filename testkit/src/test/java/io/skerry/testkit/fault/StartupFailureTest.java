@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and leaves its data unchanged.
 @Order(1)
 @Tag("e2e")
+@Tag("long")
 class StartupFailureTest {
   private static final String TLS_STORAGE = "conf/tls/";
   private static final int RECORD_HEADER_BYTES = 7;

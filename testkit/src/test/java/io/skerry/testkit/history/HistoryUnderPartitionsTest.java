@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("e2e")
+@Tag("long")
 @Requires({Feature.FAKETIME, Feature.LOOP_DEVICES})
 class HistoryUnderPartitionsTest {
   private static final int DATA_GROUP = 1;

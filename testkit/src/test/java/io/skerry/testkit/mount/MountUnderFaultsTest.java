@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExclusiveCluster
 @Requires(Feature.FUSE)
 @Order(2)
+@Tag("long")
 class MountUnderFaultsTest {
   private static final List<String> NODES = List.of("s1", "s2", "s3", "s4");
   private static final int SEGMENTS = 60;

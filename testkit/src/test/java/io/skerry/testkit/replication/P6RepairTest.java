@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// created before old ones are dropped, the cluster returns to health, and existing data is
 /// rebalanced to a new node.
 @Tag("e2e")
+@Tag("long")
 @Order(1)
 class P6RepairTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// chunks of an older incarnation are retained. Scrubs and reads detect corrupt replicas, which are
 /// then replaced.
 @Tag("e2e")
+@Tag("long")
 @Order(1)
 class P9ConvergenceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

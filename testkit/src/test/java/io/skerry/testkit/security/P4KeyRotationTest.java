@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// servers then restart without the retired master key, and every file stays readable. After the
 /// namespace key is erased, only an earlier backup can recover the files.
 @Tag("e2e")
+@Tag("long")
 class P4KeyRotationTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// requests are random, but name existing paths, inodes, handles and staged files. Their user owns
 /// the namespace and all its files. `-Dseed=` reproduces a run.
 @Tag("e2e")
+@Tag("long")
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 @ExtendWith(SharedCluster.class)
