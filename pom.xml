@@ -97,6 +97,8 @@
     <!-- Static checks are off unless the profile lint is active. -->
     <compiler.checks>-XDnone</compiler.checks>
     <checkstyle.skip>true</checkstyle.skip>
+    <!-- In most modules, a forked compiler exits before the optimizing JIT pays off. -->
+    <compiler.jit>1</compiler.jit>
 
     <version.accp>2.5.0</version.accp>
     <version.archunit>1.5.1</version.archunit>
@@ -1200,8 +1202,7 @@
             <arg>-Xlint:all,-classfile,-fallthrough,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:VMOptionsFile=${jvm.options.file}</arg>
-            <!-- A forked compiler exits before the optimizing JIT pays off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:TieredStopAtLevel=${compiler.jit}</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-Xms512m</arg>
             <arg>-J-Xmn256m</arg>
