@@ -101,7 +101,6 @@ public final class Permissions {
     boolean accidental = isDefault(local, facts.umask()) || (mode == DRAFT_MODE && facts.shared());
     boolean overwritten = step.target() == Side.LOCAL && step.kind() == Step.Kind.COPY;
     if (!isReplaced(item)
-        || step.expected().isAbsent()
         || !((accidental && !facts.moved())
             || overwritten
             || isPrivate(item.base().remote().attributes().mode()))) {

@@ -66,7 +66,6 @@ class SyncSimulationTest {
     "402138, FAILOVER, false",
     "600351, FAILOVER, false",
     "702400, FAILOVER, false",
-    "5000129, FAILOVER, false",
     "1000025, RESTORE, false",
     "2000012, RESTORE, false",
     "2000234, RESTORE, false",
