@@ -85,7 +85,7 @@ final class ThreeServersTest {
     createUser("alice");
     NamespaceReply created = createNamespace("demo", "alice");
     assertEquals("alice", created.getNamespace().getOwner());
-    assertEquals("3", created.getNamespace().getSettingsOrThrow("replicas"));
+    assertEquals("enabled", created.getNamespace().getSettingsOrThrow("auto-replicas"));
     MutualTls alice = servers.join(token(Role.USER, "alice"));
     StatReply directory =
         servers.onLeader(
