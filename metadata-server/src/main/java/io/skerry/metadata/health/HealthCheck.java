@@ -130,8 +130,7 @@ public final class HealthCheck {
   public Report report() {
     RootGroupSnapshot snapshot = rootCache.current();
     List<HealthProblem> problems = new ArrayList<>();
-    List<MassRewrite> rewritten = rewrites.alerts();
-    rewritten.forEach(it -> problems.add(it.anonymousProblem()));
+    List<MassRewrite> rewritten = addMassRewrites(problems);
     List<Node> storage = storageNodes(snapshot);
     boolean allHaveLeaders = addServerProblems(snapshot, problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
@@ -142,8 +141,7 @@ public final class HealthCheck {
     CompactionReport compaction = CompactionReport.of(groups.data());
     compaction.problem(snapshot).ifPresent(problems::add);
     Optional<HealthNotice> retention = addBackupProblems(snapshot, storage, problems);
-    PauseReport pauses = PauseReport.of(rootCache);
-    problems.addAll(pauses.problems());
+    PauseReport pauses = addPauses(problems);
     MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
     problems.addAll(mirrors.problems());
     List<NamespaceData> data = NamespaceData.all(snapshot, groups);
@@ -178,6 +176,18 @@ public final class HealthCheck {
         protection.protection(),
         tiering.stores(),
         rewritten);
+  }
+
+  private List<MassRewrite> addMassRewrites(List<HealthProblem> problems) {
+    List<MassRewrite> rewritten = rewrites.alerts();
+    rewritten.forEach(it -> problems.add(it.anonymousProblem()));
+    return rewritten;
+  }
+
+  private PauseReport addPauses(List<HealthProblem> problems) {
+    PauseReport pauses = PauseReport.of(rootCache);
+    problems.addAll(pauses.problems());
+    return pauses;
   }
 
   /// Spreading chunks onto a new disk is the only work with a progress line that is not a problem.

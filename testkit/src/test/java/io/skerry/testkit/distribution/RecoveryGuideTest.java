@@ -30,11 +30,13 @@ class RecoveryGuideTest {
       mkdir original random && for i in $(seq 60); do seq $i 900 >original/$i.txt; \
       head -c 4000 /dev/urandom >random/$i.txt; done && cp -r original home/alice/team
       as alice 'skerry sync team /data/team'
-      as bob 'skerry put -f ../../random/* /data/team && skerry mv /data/team/1.txt /data/team/1.locked'
+      as bob 'skerry put -f ../../random/* /data/team'
+      as bob 'skerry mv /data/team/1.txt /data/team/1.locked'
       as bob 'skerry rm /data/team/2.txt && skerry put ../../random/1.txt /data/team/PAY'
       as alice 'echo new | skerry put - /data/team/alice.txt' && echo new >original/alice.txt
       as alice 'skerry activity /data/team --json' >activity && grep -c bob activity
-      skerry activity /data/team --summary | awk '$1 == "bob" { print $2 }' >device && test -s device
+      skerry activity /data/team --summary | awk '$1 == "bob" { print $2 }' >device
+      test -s device
       skerry undo /data/team # fails with "--user, --device or --since"
       skerry undo /data/team --user bob # fails with "revert 60, rename 1, restore 1, delete 1"
       """;

@@ -84,7 +84,7 @@ class P8UndoModelTest {
   }
 
   private void step(TeamFolder team, UndoModel model, String user) throws IOException {
-    Skerry client = Map.of("alice", team.alice, "bob", team.bob, "admin", team.admin).get(user);
+    Skerry client = Map.of("alice", team.alice, "bob", team.bob).getOrDefault(user, team.admin);
     List<Node> nodes = model.nodes();
     Node parent =
         pick(

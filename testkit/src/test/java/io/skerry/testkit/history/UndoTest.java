@@ -291,7 +291,7 @@ class UndoTest {
     team.write(alice, "a", "new");
     alice.files().setMode(team.path("a"), 0600);
     undo(bob, edit);
-    assertTrue(skipped.get("a").startsWith("refused"), skipped::toString);
+    assertTrue(skipped.getOrDefault("a", "").startsWith("refused"), skipped::toString);
     assertEquals("new", team.tree().get("a"));
   }
 }

@@ -36,7 +36,7 @@ final class VersionThinning {
                   Comparator.comparingDouble(
                       i -> relativeGap(replacedNanos, kept.get(i), kept.get(i + 1))))
               .orElseThrow();
-      surplus.add(kept.remove(cheapest));
+      surplus.add(kept.remove(/* index */ cheapest));
     }
     return surplus;
   }

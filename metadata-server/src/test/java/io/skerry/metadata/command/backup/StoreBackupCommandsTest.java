@@ -16,7 +16,6 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
-import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
@@ -88,7 +87,7 @@ class StoreBackupCommandsTest {
     put(new ExternalStore(2, "own-disk", "file:/own", "", "", "a", false));
     long local = 0;
     for (int day = 3; day < 6; day++) {
-      Outcome begun = fixture.runOk(new BeginStoreBackup(day, Caller.SERVICE, 2, Backup.NEVER));
+      var begun = fixture.runOk(new BeginStoreBackup(day, Caller.SERVICE, 2, Backup.NEVER));
       local = finish(begun.ids().getFirst(), day);
     }
 

@@ -32,7 +32,8 @@ final class VersionThinningTest {
     assertEquals(end - 49 * HOUR / 60, versions.get(49));
     for (int hours : List.of(1, 3, 8, 24, 72, 240)) {
       assertTrue(
-          versions.stream().anyMatch(it -> end - it >= hours * HOUR && end - it < 2 * hours * HOUR),
+          versions.stream()
+              .anyMatch(it -> end - it >= hours * HOUR && end - it < 2L * hours * HOUR),
           hours + " hours");
     }
   }
@@ -40,7 +41,7 @@ final class VersionThinningTest {
   @Test
   void noBurstOfSavesDisplacesTheContentBeforeIt() {
     for (int day = 0; day < 20; day++) {
-      save(day * 24 * HOUR);
+      save(day * 24L * HOUR);
     }
     long burst = 20 * 24 * HOUR;
     for (int i = 0; i < 5_000; i++) {

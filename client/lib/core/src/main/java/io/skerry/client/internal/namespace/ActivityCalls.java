@@ -132,22 +132,21 @@ public final class ActivityCalls implements FileActivity, ChangeLog {
   public List<Optional<SkerryException>> undo(String path, List<Step> steps)
       throws SkerryException {
     String namespace = RemotePath.parseInNamespace(path).namespace();
-    return StepSender.send(
-        calls,
-        namespace,
-        steps,
-        any -> "",
-        VersionServiceGrpc.getUndoChangesMethod(),
-        (id, part) -> {
-          var request = UndoChangesRequest.newBuilder().setId(id).setNamespace(namespace);
-          part.forEach(it ->
-              request
-                  .addStepsBuilder()
-                  .setSequence(it.sequence())
-                  .setVersion(it.version())
-                  .setTrash(it.trash()));
-          return request.build();
-        });
+    return new StepSender(calls, namespace)
+        .send(
+            steps,
+            any -> "",
+            VersionServiceGrpc.getUndoChangesMethod(),
+            (id, part) -> {
+              var request = UndoChangesRequest.newBuilder().setId(id).setNamespace(namespace);
+              part.forEach(it ->
+                  request
+                      .addStepsBuilder()
+                      .setSequence(it.sequence())
+                      .setVersion(it.version())
+                      .setTrash(it.trash()));
+              return request.build();
+            });
   }
 
   @Override

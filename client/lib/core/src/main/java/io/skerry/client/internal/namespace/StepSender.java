@@ -15,18 +15,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Sends a list of mutations in order, hundreds per request.
-final class StepSender {
+record StepSender(MetadataCalls calls, String namespace) {
   private static final int MAX_STEPS = 256;
-
-  private StepSender() {}
 
   /// Returns each step's failure, if it had one.
   ///
   /// @param subject the prefix of a step's error message
   /// @throws SkerryException if a request fails as a whole; earlier steps remain applied
-  static <S, Q> List<Optional<SkerryException>> send(
-      MetadataCalls calls,
-      String namespace,
+  <S, Q> List<Optional<SkerryException>> send(
       List<S> steps,
       Function<S, String> subject,
       MethodDescriptor<Q, StepsReply> method,

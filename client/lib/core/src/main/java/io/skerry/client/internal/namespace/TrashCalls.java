@@ -113,18 +113,17 @@ public final class TrashCalls implements Trash {
   @Override
   public List<Optional<SkerryException>> restoreAll(String namespace, List<TrashedFile> files)
       throws SkerryException {
-    return StepSender.send(
-        calls,
-        namespace,
-        files,
-        TrashedFile::path,
-        TrashServiceGrpc.getRestoreTrashEntriesMethod(),
-        (id, part) ->
-            RestoreTrashEntriesRequest.newBuilder()
-                .setId(id)
-                .setNamespace(namespace)
-                .addAllNumbers(part.stream().map(TrashedFile::id).toList())
-                .build());
+    return new StepSender(calls, namespace)
+        .send(
+            files,
+            TrashedFile::path,
+            TrashServiceGrpc.getRestoreTrashEntriesMethod(),
+            (id, part) ->
+                RestoreTrashEntriesRequest.newBuilder()
+                    .setId(id)
+                    .setNamespace(namespace)
+                    .addAllNumbers(part.stream().map(TrashedFile::id).toList())
+                    .build());
   }
 
   @Override
