@@ -24,6 +24,9 @@ final class RewriteGuard {
   /// Properties from the ciphertext of a rewrite that was not held to its time.
   private static final String RECENT = "rewrites";
 
+  /// Properties from the message of a hold to the side that it protects.
+  private static final String HELD = "held-rewrites";
+
   /// Starts the message of a held rewrite.
   private static final String VERB = "apparently encrypted";
 
@@ -38,6 +41,8 @@ final class RewriteGuard {
   /// The message of each path that is or was held, as of the start of this pass or later.
   private final Map<String, String> messages = new HashMap<>();
 
+  private final Map<String, String> sides;
+
   private final RewriteFinder finder;
 
   /// A step that needs a decision.
@@ -45,15 +50,23 @@ final class RewriteGuard {
   /// @param original the step whose decision applies; a new file follows the one that it replaces
   record Hold(Step original, String message) {}
 
-  RewriteGuard(PairContext pair, PassTracker tracker, Holds holds, Pass.Mode mode) {
+  RewriteGuard(PairContext pair, PassTracker tracker, Holds holds, Pass.Mode mode)
+      throws IOException {
     this.pair = pair;
     this.tracker = tracker;
     this.mode = mode;
+    sides = new HashMap<>(pair.state().properties(HELD));
     for (Problem problem : holds.byPath().values()) {
-      if (problem.message().startsWith(VERB)) {
+      if (sides.containsKey(problem.message())) {
         messages.put(problem.path(), problem.message());
       }
     }
+    for (String ended : sides.keySet()) {
+      if (mode != Pass.Mode.DRY_RUN && !messages.containsValue(ended)) {
+        pair.state().removeProperty(HELD, ended);
+      }
+    }
+
     if (messages.isEmpty()) {
       pair.sampler().clear();
     }
@@ -117,6 +130,10 @@ final class RewriteGuard {
       if (message == null) {
         message = message(target, found, recent, earlier);
         byTarget.put(target, message);
+        sides.put(message, target.name());
+        if (mode != Pass.Mode.DRY_RUN) {
+          pair.state().setProperty(HELD, message, target.name());
+        }
       }
       Hold hold = new Hold(rewrite.original(), message);
       holds.put(rewrite.original().path(), hold);
@@ -139,7 +156,7 @@ final class RewriteGuard {
       throws IOException {
     String start = VERB + (target == Side.LOCAL ? " remotely" : " locally");
     for (String message : earlier) {
-      if (message.startsWith(start)) {
+      if (target.name().equals(sides.get(message))) {
         return message;
       }
     }
