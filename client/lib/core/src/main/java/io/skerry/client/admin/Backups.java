@@ -88,9 +88,7 @@ public interface Backups {
   /// longer be restored from it. A backup in a store is deleted, or cancelled if it is unfinished.
   ///
   /// @throws SkerryException UNCONFIRMED if it is the last complete backup in a store
-  default void release(long id) throws SkerryException {
-    release(id, /* confirmed= */ false);
-  }
+  void release(long id) throws SkerryException;
 
   /// Like [#release(long)].
   ///

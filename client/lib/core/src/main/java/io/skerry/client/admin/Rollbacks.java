@@ -11,9 +11,7 @@ public interface Rollbacks {
   /// @param force whether to give up the key changes that have not been repeated
   /// @throws SkerryException NOT_FOUND if no rollback is reported; INVALID_ARGUMENT if key changes
   ///   remain to be repeated; UNCONFIRMED if a store has backups of the lost changes
-  default void acknowledge(boolean force) throws SkerryException {
-    acknowledge(force, /* confirmed= */ false);
-  }
+  void acknowledge(boolean force) throws SkerryException;
 
   /// Like [#acknowledge(boolean)].
   ///

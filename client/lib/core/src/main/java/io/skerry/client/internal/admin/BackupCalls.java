@@ -286,6 +286,11 @@ final class BackupCalls implements Backups {
   }
 
   @Override
+  public void release(long backup) throws SkerryException {
+    release(backup, /* confirmed= */ false);
+  }
+
+  @Override
   public void release(long backup, boolean confirmed) throws SkerryException {
     calls.administer(
         BackupServiceGrpc.getReleaseMethod(),

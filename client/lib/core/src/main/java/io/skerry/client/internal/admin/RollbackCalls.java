@@ -13,6 +13,11 @@ import io.skerry.proto.rpc.RollbackServiceGrpc;
 /// Implements [Rollbacks] with requests to the root group.
 record RollbackCalls(MetadataCalls calls) implements Rollbacks {
   @Override
+  public void acknowledge(boolean force) throws SkerryException {
+    acknowledge(force, /* confirmed= */ false);
+  }
+
+  @Override
   public void acknowledge(boolean force, boolean confirmed) throws SkerryException {
     calls.administer(
         RollbackServiceGrpc.getAcknowledgeRollbackMethod(),
