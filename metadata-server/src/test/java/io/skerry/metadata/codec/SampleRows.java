@@ -133,6 +133,7 @@ import io.skerry.metadata.model.withdrawal.Withdrawal;
 import io.skerry.metadata.model.withdrawal.WithdrawalIndex;
 import io.skerry.metadata.model.withdrawal.WithdrawalMark;
 import io.skerry.metadata.model.withdrawal.WithdrawalPosition;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
@@ -495,7 +496,13 @@ public final class SampleRows {
               new AccessExchange.Version(2, "i"),
               List.of(new AccessExchange.Notice("n", 3)),
               List.of("o"),
-              new AccessExchange.Baseline(MirroredPolicy.INITIAL, 4)),
+              new AccessExchange.Baseline(
+                  new MirroredPolicy(
+                      MirroredPolicy.INITIAL.uid(),
+                      MirroredPolicy.INITIAL.gid(),
+                      MirroredPolicy.INITIAL.roles(),
+                      MirroredPolicy.INITIAL.settings().with(NamespaceSetting.SNAPSHOTS_DAILY, 0)),
+                  4)),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
           new SiteName("paris"),
           new MirrorPartner(

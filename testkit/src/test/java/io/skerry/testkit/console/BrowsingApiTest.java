@@ -310,6 +310,7 @@ class BrowsingApiTest {
     return user.get("/api/files/access", "path", path).ok().properties().stream()
         .filter(it -> it.getValue().booleanValue(false))
         .map(Map.Entry::getKey)
+        .filter(it -> !it.equals("snapshots")) // The first daily one may or may not exist yet.
         .collect(Collectors.toSet());
   }
 

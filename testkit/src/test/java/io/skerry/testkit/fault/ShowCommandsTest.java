@@ -78,7 +78,7 @@ class ShowCommandsTest {
             + " async-sites=none cache-sites=none erasure-coding=rs-6-3 erasure-coding-after=90m"
             + " store=none keep-local=forever compression=none inline-threshold=1025 trash=7d"
             + " quota-bytes=1536M quota-inodes=99 max-ops=500 max-bandwidth=20M snapshots-hourly=0"
-            + " snapshots-daily=8 snapshots-weekly=0 versions=5 versions-max-age=30d"
+            + " snapshots-daily=0 snapshots-weekly=0 versions=5 versions-max-age=30d"
             + " history-bytes=2G history-rows=5000 links=forbidden leader-site=none voters=default";
     assertEquals("/tuned: " + changed, text("namespace set tuned " + changed));
     assertEquals(changed, settings("tuned"));

@@ -81,6 +81,8 @@ class P5MirrorIdentityTest {
           "ListUsers",
           "ListGroups",
           "LocateNamespaces",
+          "ListLaterNamespaces",
+          "CreateLaterToken",
           "RenewCertificate",
           "RevokeMirrorIdentity",
           "EndMirrorPairing",
