@@ -41,6 +41,7 @@ class P1ScheduledBackupTest {
     ClusterSpec spec =
         ClusterSpec.standard()
             .withSetting("nodeLease", "3s")
+            .withSetting("openFileLease", "2s")
             .withSetting("backupDir", volume.resolve("backups").toString());
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"))) {
       BackupStatus last;

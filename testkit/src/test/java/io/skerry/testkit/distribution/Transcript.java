@@ -79,9 +79,19 @@ final class Transcript {
   private static void check(String command, Path outputFile, Path okFile) throws IOException {
     String output = Files.readString(outputFile);
     String report = "$ " + command + '\n' + output;
-    assertTrue(Files.exists(okFile), report);
+    assertTrue(Files.exists(okFile), () -> report + serverMessages(okFile));
     System.out.println("[" + Files.readString(okFile).strip() + " s] " + report);
     Matcher expected = EXPECTED.matcher(command);
-    assertTrue(!expected.find() || output.contains(expected.group(2)), report);
+    assertTrue(
+        !expected.find() || output.contains(expected.group(2)),
+        () -> report + serverMessages(okFile));
+  }
+
+  private static String serverMessages(Path sibling) {
+    try {
+      return "server.log:\n" + Files.readString(sibling.resolveSibling("server.log"));
+    } catch (IOException e) {
+      return "";
+    }
   }
 }

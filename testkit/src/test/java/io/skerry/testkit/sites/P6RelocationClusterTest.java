@@ -58,7 +58,7 @@ class P6RelocationClusterTest {
     try (LocalCluster cluster = LocalCluster.start(spec(3), directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      cli.succeed("namespace", "create", "lake");
+      cli.succeed("namespace", "create", "lake", "--snapshots-daily=0");
       try (Skerry writer = cluster.connect("admin")) {
         writeShardsOfAFormerScheme(cluster, cli, writer);
         writeHistory(writer.files());
@@ -97,7 +97,7 @@ class P6RelocationClusterTest {
       Path backup = directory.resolve("backup");
       try (Skerry admin = cluster.connect("admin")) {
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-        cli.succeed("namespace", "create", "lake");
+        cli.succeed("namespace", "create", "lake", "--snapshots-daily=0");
         try (Skerry writer = cluster.connect("admin")) {
           write(writer.files(), "/demo/other", LARGE);
           try (FileWriter open = create(writer.files(), "/lake/open", 40 << 20)) {

@@ -62,7 +62,7 @@ class SiteCacheTest {
   @Test
   void eachByteReachesTheSiteOnce() throws Exception {
     CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-    cli.succeed("namespace", "create", "lake", "--sites", "a=3");
+    cli.succeed("namespace", "create", "lake", "--sites", "a=3", "--snapshots-daily=0");
     Contents.write(admin.files(), PATH, CONTENT);
 
     readAtB(1);

@@ -4,18 +4,24 @@ import io.skerry.provision.ProvisionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 
 /// Allocates free loopback ports. A range should lie below the ephemeral ports, so that no outgoing
 /// connection takes the port of a stopped server. Thread-safe.
 public final class PortRange {
   private final int first;
   private final int size;
-  private final Set<Integer> allocated = new HashSet<>();
+
+  /// A UDP socket of the same number keeps other processes from allocating a port before its server
+  /// listens.
+  private final Map<Integer, DatagramSocket> allocated = new HashMap<>();
+
   private int offset;
 
   /// Covers `size` ports from `first`. Allocation starts at a random one.
@@ -25,15 +31,15 @@ public final class PortRange {
     this.offset = new Random().nextInt(size);
   }
 
-  /// Returns a port that is free now, and does not return it again until it is released.
+  /// Returns a port that is free now, and that no range returns again until it is released or this
+  /// process exits.
   ///
   /// @throws ProvisionException if no port is free
   public synchronized int allocate() {
     for (int tried = 0; tried < size; tried++) {
       offset = (offset + 1) % size;
       int port = first + offset;
-      if (!allocated.contains(port) && isFree(port)) {
-        allocated.add(port);
+      if (isFree(port) && reserve(port)) {
         return port;
       }
     }
@@ -42,7 +48,18 @@ public final class PortRange {
 
   /// Makes a port available for allocation again.
   public synchronized void release(int port) {
-    allocated.remove(port);
+    Optional.ofNullable(allocated.remove(port)).ifPresent(DatagramSocket::close);
+  }
+
+  private boolean reserve(int port) {
+    try {
+      allocated.put(port, new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+      return true;
+    } catch (BindException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static boolean isFree(int port) {

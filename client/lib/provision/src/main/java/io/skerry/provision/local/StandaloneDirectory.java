@@ -33,7 +33,6 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   private static final int DEFAULT_PORT = 9400;
   private static final int MAX_PORT = 65_535 - 22;
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(90);
 
   /// Settings that are fixed at the first start. An empty value selects the stored or default one.
@@ -204,7 +203,7 @@ public final class StandaloneDirectory implements AutoCloseable {
   private void provision(NodeStarter starter) throws IOException {
     Description description = layout.readOrFail();
     try (Skerry admin =
-        layout.connectAsAdmin(List.of(node(ServerRole.METADATA).address()), CALL_TIMEOUT)) {
+        layout.connectAsAdmin(List.of(node(ServerRole.METADATA).address()), STEP_TIMEOUT)) {
       Provisioner members = new Provisioner(layout, admin);
       new Deadline(STEP_TIMEOUT, "leader election").await(members::leadersElected, () -> {});
       for (LocalNode node : List.of(node(ServerRole.STORAGE), node(ServerRole.WORKER))) {
