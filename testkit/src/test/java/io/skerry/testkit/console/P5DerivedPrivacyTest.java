@@ -12,13 +12,20 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.sync.Direction;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.sync.folder.FolderSync;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.sync.SyncedFolder;
 import io.skerry.transfer.tree.EntryMover;
 import java.io.IOException;
 import java.net.URI;
@@ -197,11 +204,20 @@ class P5DerivedPrivacyTest {
     files.createDirectory(team + "/closed", 0700);
     files.createDirectory(team + "/closed/sub", 0755);
     String secret = write(team + "/closed/sub/f", "x");
-    cli.succeed("cp", secret, team + "/file");
-    cli.succeed("cp", "-f", secret, write(team + "/existing", "old"));
+    List<String> copies =
+        new ArrayList<>(List.of("tree/f", "cloned/f", "clone", "range", "joined"));
+    for (Map.Entry<String, Copier> copier : copiers().entrySet()) {
+      String name = copier.getKey();
+      copier.getValue().copy(secret, team + "/" + name);
+      copier.getValue().copy(secret, write(team + "/existing-" + name, "old"));
+      copies.addAll(List.of(name, "existing-" + name));
+    }
     cli.succeed("cp", "-r", team + "/closed/sub", team + "/tree");
-    copyAsConsole(secret, team + "/console");
-    for (String copy : List.of("file", "existing", "tree/f", "console")) {
+    files.cloneTree(team + "/closed/sub", team + "/cloned", /* exact= */ false);
+    files.cloneFile(secret, team + "/clone", 0644);
+    files.cloneRange(secret, 0, 1, write(team + "/range", ""), 0);
+    files.concatenate(write(team + "/joined", ""), List.of(write(team + "/closed/part", "x")));
+    for (String copy : copies) {
       assertEquals("denied", seenByBob(team + "/" + copy), copy);
     }
 
@@ -330,6 +346,32 @@ class P5DerivedPrivacyTest {
       files.trash().restore(files.trash().list(path).iterator().next(), path + ".restored");
       assertEquals(source.getValue(), seenByBob(path + ".restored"), path);
     }
+  }
+
+  @Test
+  void aWatchedFolderEndsTheLinkOfAFileThatIsDeletedAndCreatedAgain(@TempDir Path temp)
+      throws Exception {
+    Path folder = temp.resolve("folder");
+    var settings =
+        new FolderSettings(
+            Files.createDirectory(folder), team, Direction.BOTH, List.of(), List.of(), 0, "test");
+    var user = new ProcessEnvironment(Map.of(), folder, temp.resolve("home"));
+    TestConsole saved = link(write(team + "/saved", "old"));
+    TestConsole recreated = link(write(team + "/recreated", "old"));
+    try (FolderSync sync =
+        FolderSync.open(alice.skerry(), settings, Set.of(), SyncListener.NONE, user)) {
+      sync.watch(() -> {});
+      sync.sync(Scan.RETRY);
+      Files.move(
+          Files.writeString(folder.resolve("draft"), "new"), folder.resolve("saved"), ATOMIC_MOVE);
+      Files.delete(folder.resolve("recreated"));
+      Files.writeString(folder.resolve("recreated"), "other");
+      SyncedFolder.awaitClosed(folder);
+      assertEquals(List.of(), sync.sync(Scan.RETRY).problems());
+    }
+    assertEquals("new", published(saved));
+    assertEquals("other", seenByBob(team + "/recreated"));
+    assertEquals("ended", published(recreated));
   }
 
   private static TestConsole link(String path) throws IOException {

@@ -101,7 +101,7 @@ class MountSharingTest extends MountFixture {
             cp -r d $o/cp-r; tar -c d | tar -C $o/tar --no-same-owner --no-same-permissions -x
             git init -q $o/git; cp d/f $o/git; git -c safe.directory='*' -C $o/git add f
             cp --preserve=mode secret $o/preserved; cp secret $o/requested; touch $o/requested
-            mkdir -m 700 $o/closed; echo x >$o/closed/f; touch $o/closed
+            mkdir -m 700 $o/closed; echo x >$o/closed/f; touch $o/closed; cp $o/closed/f $o/taken
             cp /bin/sh ssh-keygen
             ./ssh-keygen -c "umask 077; echo x >$o/key; echo x >$o/key.pub"
             echo x >$o/diary; chmod 600 $o/diary; sed -i s/x/y/ $o/diary
@@ -118,7 +118,8 @@ class MountSharingTest extends MountFixture {
       Contents.overwrite(files(), path + "/" + file, new byte[1]);
       Contents.write(files(), path + "/" + file + ".new", new byte[1]);
     }
-    for (String file : List.of("preserved", "requested", "closed/f", "diary", "key", "over")) {
+    for (String file :
+        List.of("preserved", "requested", "closed/f", "diary", "key", "over", "taken")) {
       assertThrows(SkerryException.class, () -> Contents.read(files(), path + "/" + file), file);
     }
   }

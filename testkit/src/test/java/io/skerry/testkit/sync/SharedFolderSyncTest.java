@@ -656,6 +656,33 @@ class SharedFolderSyncTest {
   }
 
   @Test
+  void aWatchTellsAChmodOrADeletionBeforeASaveFromTheSaveAlone() throws Exception {
+    share();
+    for (String name : List.of("saved", "touched", "closed", "recreated")) {
+      alice.save(name, "open", 0644);
+    }
+    try (FolderSync sync = alice.open()) {
+      sync.watch(() -> {});
+      sync.sync(Scan.RETRY);
+      alice.chmod("touched", 0644);
+      sync.sync(Scan.RETRY);
+
+      alice.chmod("closed", 0600);
+      Files.delete(alice.folder.resolve("recreated"));
+      for (String name : List.of("saved", "touched", "closed", "recreated")) {
+        alice.save(name, "edited", 0600);
+      }
+      assertEquals(List.of(), sync.sync(Scan.RETRY).problems());
+    }
+    converge();
+
+    assertEquals("edited", bob.read("saved"));
+    assertEquals("edited", bob.read("touched"));
+    assertHiddenFromBob("closed");
+    assertHiddenFromBob("recreated");
+  }
+
+  @Test
   void privateDirectoryThatMeetsAnOpenOneStaysPrivate() throws IOException {
     bob.client.files().createDirectory(root + "/private", 0777);
     bob.client.files().createDirectory(root + "/private/sub", 0777);

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// A local folder that is paired with a cluster directory.
-final class SyncedFolder implements AutoCloseable {
+public final class SyncedFolder implements AutoCloseable {
   private final Path root;
   private final Endpoint local;
   private final ClusterEndpoint remote;
@@ -58,7 +58,7 @@ final class SyncedFolder implements AutoCloseable {
 
   /// Waits until the files that a test has closed have no writer, since a pass would skip them.
   /// While another test starts a process, that process holds copies of all our descriptors.
-  static void awaitClosed(Path root) throws IOException {
+  public static void awaitClosed(Path root) throws IOException {
     try (Endpoint folder = FolderEndpoint.openReadOnly(root, DiskBackend.LINUX, Optional.empty())) {
       Files.walkFileTree(
           root,

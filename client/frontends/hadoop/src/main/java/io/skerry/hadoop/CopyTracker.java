@@ -6,6 +6,7 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.PrivateDirectories;
 import io.skerry.client.Restrictions;
 import io.skerry.client.error.SkerryException;
 import java.util.List;
@@ -32,23 +33,22 @@ final class CopyTracker {
   private static final Set<String> DISTCP =
       Set.of("org.apache.hadoop.tools.mapred.RetriableFileCopyCommand");
 
-  private static final ThreadLocal<Restrictions> OPENED = new ThreadLocal<>();
+  private static final ThreadLocal<Source> OPENED = new ThreadLocal<>();
   private static final ThreadLocal<Target> CREATED = new ThreadLocal<>();
 
   private record Target(FileSystem files, String path, boolean directory) {}
+
+  private record Source(FileSystem files, FileStatus status) {}
 
   private CopyTracker() {}
 
   static void opened(FileSystem files, FileStatus source) throws SkerryException {
     OPENED.remove();
     Optional<Target> target = takeCreated().filter(it -> !it.directory());
-    if (!source.isPrivate() && !source.hasAcl()) {
-      return;
-    }
     if (target.isPresent() && isIn(DISTCP)) {
-      restrict(target.get(), files.attributes().restrictions(source));
+      restrict(target.get(), new Source(files, source));
     } else if (isIn(TOOLS)) {
-      OPENED.set(files.attributes().restrictions(source));
+      OPENED.set(new Source(files, source));
     }
   }
 
@@ -67,13 +67,12 @@ final class CopyTracker {
   static void listing(FileSystem files, String directory) throws SkerryException {
     Optional<Target> target = takeCreated().filter(Target::directory);
     if (target.isPresent() && isIn(TOOLS)) {
-      restrict(
-          target.get(), files.attributes().restrictions(files.stat(directory, LinkPolicy.FOLLOW)));
+      restrict(target.get(), new Source(files, files.stat(directory, LinkPolicy.FOLLOW)));
     }
   }
 
   static void createdFile(FileSystem files, String path) throws SkerryException {
-    Restrictions source = OPENED.get();
+    Source source = OPENED.get();
     OPENED.remove();
     Target target = new Target(files, path, false);
     CREATED.remove();
@@ -97,7 +96,15 @@ final class CopyTracker {
     return target;
   }
 
-  private static void restrict(Target target, Restrictions wanted) throws SkerryException {
+  private static void restrict(Target target, Source source) throws SkerryException {
+    Restrictions wanted =
+        source
+            .files()
+            .attributes()
+            .restrictions(source.status())
+            .and(
+                PrivateDirectories.ofCopy(
+                    source.files(), source.status().path(), target.files(), target.path()));
     if (wanted.equals(Restrictions.NONE)) {
       return;
     }

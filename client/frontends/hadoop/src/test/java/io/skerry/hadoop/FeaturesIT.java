@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceRole;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -143,6 +145,23 @@ final class FeaturesIT {
               .getAclStatus(new Path(DIR, copy + "/excluding"))
               .toString()
               .contains("user:bob:---"));
+    }
+  }
+
+  @Test
+  void aCopyOutOfAPrivateDirectoryOfAShareIsPrivate() throws Exception {
+    Path secret = write("team/closed/file", text("x"));
+    files.setPermission(secret.getParent(), new FsPermission((short) 0700));
+    Configuration asAdmin = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    asAdmin.set("fs.skerry.identity", "admin");
+    try (Skerry admin = Skerry.connect(new Settings(files.getUri(), asAdmin).clientConfig())) {
+      admin.files().shares().add(DIR + "/team", "user:bob", NamespaceRole.READER, count -> {});
+    }
+    for (Map.Entry<String, Integer> copy :
+        Map.of("team/out", 0600, "team/closed/in", 0644).entrySet()) {
+      Path target = new Path(DIR, copy.getKey());
+      FileUtil.copy(files, secret, files, target, false, files.getConf());
+      assertEquals(copy.getValue(), files.getFileStatus(target).getPermission().toShort());
     }
   }
 

@@ -52,7 +52,7 @@ public record CloneFile(
     Inode created = new Inodes(state, nowNanos).create(caller, slot, spec);
     var _ = new FileContent(state, original, nowNanos).cloneInto(created);
     Inode clone =
-        Restrictions.of(state, original)
+        Restrictions.ofCopy(state, original, created)
             .applyTo(state, caller, created)
             .withContent(state.versionFloor(created), original.size(), nowNanos, nowNanos);
     state.put(clone);

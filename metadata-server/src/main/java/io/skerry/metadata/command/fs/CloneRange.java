@@ -62,7 +62,7 @@ public record CloneRange(
                 Math.max(file.size(), targetOffset + length),
                 nowNanos,
                 nowNanos);
-    Restrictions restrictions = Restrictions.of(state, original);
+    Restrictions restrictions = Restrictions.ofCopy(state, original, file);
     // Elsewhere a write changes no permissions, as POSIX requires.
     boolean restricts =
         !restrictions.equals(Restrictions.NONE)

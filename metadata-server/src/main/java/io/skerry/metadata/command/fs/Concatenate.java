@@ -69,7 +69,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
       if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
-      restrictions = restrictions.and(Restrictions.of(state, moved));
+      restrictions = restrictions.and(Restrictions.ofCopy(state, moved, file));
       extents += new FileContent(state, moved, nowNanos).move(file, end, extents);
       // The new version tells clients that have the source open that its data is gone.
       new Inodes(state, nowNanos)

@@ -56,7 +56,10 @@ final class TreeCopy {
   private record Pair(Inode original, Inode copy) {}
 
   Outcome copy(Inode original, PathWalk.Slot slot) throws RejectedException {
-    Inode top = copyOne(original, slot);
+    Inode created = copyOne(original, slot);
+    Inode top = state.require(Inode.key(created.namespace(), created.id()), ErrorCode.STALE);
+    top = Restrictions.ofCopy(state, original, top).applyTo(state, command.caller(), top);
+    state.put(top);
     while (!pending.isEmpty()) {
       Pair next = pending.remove();
       for (Dentry entry : entries(next.original())) {

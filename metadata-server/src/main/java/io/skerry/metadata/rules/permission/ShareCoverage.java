@@ -52,6 +52,15 @@ public record ShareCoverage(List<Share> legacy, List<Share> shares, List<Integer
             .anyMatch(it -> !it.sharing().grants().isEmpty());
   }
 
+  /// Returns whether a directory is at or below a private directory that lies inside a share.
+  public static boolean isWithheld(StateReader state, int namespace, InodeId directory) {
+    return state.get(ShareIndex.total(namespace)).isPresent()
+        && chain(state, namespace, directory).reversed().stream()
+            .dropWhile(it -> it.sharing().grants().isEmpty())
+            .skip(1)
+            .anyMatch(it -> Privacy.isPrivate(state, it));
+  }
+
   /// Returns an inode and its ancestors, bottom-up, also through the trash.
   private static List<Inode> chain(StateReader state, int namespace, InodeId directory) {
     return Stream.iterate(

@@ -9,9 +9,11 @@ import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.permission.Privacy;
+import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,6 +37,22 @@ public record Restrictions(boolean isPrivate, List<Acl.Entry> exclusions) {
         acl(state, inode).stream()
             .filter(it -> it.tag().isNamed() && (it.permissions() & mask & Permissions.READ) == 0)
             .toList());
+  }
+
+  /// Returns the restrictions of a copy, which is also private if it leaves a private directory of
+  /// a share.
+  public static Restrictions ofCopy(StateReader state, Inode original, Inode copy) {
+    Restrictions own = of(state, original);
+    return original.parent() != copy.parent()
+            && isWithheld(state, original)
+            && !isWithheld(state, copy)
+        ? new Restrictions(true, own.exclusions)
+        : own;
+  }
+
+  private static boolean isWithheld(StateReader state, Inode entry) {
+    return entry.parent() != 0
+        && ShareCoverage.isWithheld(state, entry.namespace(), new InodeId(entry.parent()));
   }
 
   private static List<Acl.Entry> acl(StateReader state, Inode inode) {

@@ -41,7 +41,13 @@ record CopyAttributes(List<EntryAttributes> candidates, boolean ordinary) {
   ///
   /// @param directory that of the copy
   /// @param all whether to copy times, owners, extended attributes and ACLs too
-  static CopyAttributes of(FileSystem files, FileStatus original, FileAcls directory, boolean all)
+  /// @param enclosing what the directories above the original add to its restrictions
+  static CopyAttributes of(
+      FileSystem files,
+      FileStatus original,
+      FileAcls directory,
+      boolean all,
+      Restrictions enclosing)
       throws SkerryException {
     boolean link = original.isSymbolicLink();
     FileAcls acls =
@@ -49,7 +55,7 @@ record CopyAttributes(List<EntryAttributes> candidates, boolean ordinary) {
             ? files.attributes().acl(original.path())
             : new FileAcls(original, List.of(), List.of());
     Restrictions restrictions =
-        link ? Restrictions.NONE : files.attributes().restrictions(original);
+        link ? Restrictions.NONE : files.attributes().restrictions(original).and(enclosing);
     EntryAttributes base = EntryAttributes.ofMode(acls.modeWithoutAcl() & ~SET_ID_BITS);
     if (all) {
       base =

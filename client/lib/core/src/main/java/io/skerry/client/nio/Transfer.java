@@ -8,6 +8,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
+import io.skerry.client.PrivateDirectories;
+import io.skerry.client.Restrictions;
 import io.skerry.client.StagedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
@@ -145,11 +147,18 @@ final class Transfer {
   /// Replaces only the data of a file, which stays as shared as the source's restrictions allow.
   private void overwrite(FileStatus original, FileStatus existing) throws IOException {
     try (StagedFile staged = targetFiles.stage(targetPath, "", /* resume= */ false)) {
-      staged.restrictOnReplace(sourceFiles.attributes().restrictions(original));
+      staged.restrictOnReplace(
+          sourceFiles.attributes().restrictions(original).and(enclosing(original)));
       staged.endLinksOnReplace();
       stream(staged);
       staged.replace(existing);
     }
+  }
+
+  private Restrictions enclosing(FileStatus original) throws SkerryException {
+    return original.isPrivate()
+        ? Restrictions.NONE
+        : PrivateDirectories.ofCopy(sourceFiles, sourcePath, targetFiles, targetPath);
   }
 
   private void stream(StagedFile staged) throws IOException {
@@ -185,7 +194,8 @@ final class Transfer {
             ? new FileAcls(targetFiles.stat(parent), List.of(), List.of())
             : targetFiles.attributes().acl(parent);
     CopyAttributes attributes =
-        CopyAttributes.of(sourceFiles, original, directory, options.attributes());
+        CopyAttributes.of(
+            sourceFiles, original, directory, options.attributes(), enclosing(original));
     if (!original.isRegular()) {
       attributes.create(it -> createOther(original, copyPath, it, replace));
     } else if (replace

@@ -12,6 +12,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.LinkStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.OpenOutcome;
+import io.skerry.client.PrivateDirectories;
 import io.skerry.client.Restrictions;
 import io.skerry.client.Skerry;
 import io.skerry.client.StagedFile;

@@ -500,6 +500,11 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   @Override
+  public Set<String> linkedFiles() throws IOException {
+    return readsAsEmpty() ? Set.of() : tree().linkedFiles();
+  }
+
+  @Override
   public Optional<byte[]> readEarlier(String path, Entry version) throws IOException {
     return tree().readEarlier(path, version);
   }

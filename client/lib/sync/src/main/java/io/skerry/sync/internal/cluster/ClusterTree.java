@@ -7,6 +7,7 @@ import io.skerry.client.FileAcls;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
 import io.skerry.client.VersionStatus;
@@ -33,8 +34,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// The paths, entries and errors of one directory tree, bound to the inode of its root.
 ///
@@ -187,14 +190,28 @@ record ClusterTree(
   boolean isShared(String path) throws IOException {
     try {
       return files.shares().isShared(absolute(path))
-          || files.shares().links(root).stream()
-              .anyMatch(it -> (absolute(path) + '/').startsWith(it.path() + '/'));
+          || links().stream().anyMatch(it -> (absolute(path) + '/').startsWith(it.path() + '/'));
     } catch (SkerryException e) {
       if (ClusterErrors.isMissing(e) && !path.isEmpty()) {
         return isShared(TreePath.parent(path));
       }
+      throw ClusterErrors.ofEntry(e);
+    }
+  }
+
+  Set<String> linkedFiles() throws IOException {
+    return links().stream()
+        .filter(it -> !it.directory() && it.path().startsWith(root + '/'))
+        .map(it -> it.path().substring(root.length() + 1))
+        .collect(Collectors.toSet());
+  }
+
+  private List<LinkStatus> links() throws IOException {
+    try {
+      return files.shares().links(root);
+    } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.PERMISSION_DENIED || e.errorCode() == ErrorCode.ROLE_REFUSED) {
-        return false; // The credential may not list links.
+        return List.of(); // The credential may not list links.
       }
       throw ClusterErrors.ofEntry(e);
     }

@@ -145,6 +145,17 @@ public interface Endpoint extends Closeable {
     return false;
   }
 
+  /// Returns what a [watch][#watch] has seen of the file that was replaced at a path since the last
+  /// pass.
+  default Predecessor predecessor(String path) {
+    return Predecessor.UNKNOWN;
+  }
+
+  /// Returns the files that have a share link of their own.
+  default Set<String> linkedFiles() throws IOException {
+    return Set.of();
+  }
+
   /// Returns whether a share or a share link gives others access to a path.
   default boolean isShared(String path) throws IOException {
     return false;

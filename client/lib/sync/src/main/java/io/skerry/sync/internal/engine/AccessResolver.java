@@ -5,6 +5,7 @@ import io.skerry.client.FileAcls;
 import io.skerry.sync.Side;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Predecessor;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Departures;
@@ -23,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Gathers the facts from which [Permissions] decides, and tells the user about results that the
 /// local mode does not show. Thread-safe between calls of [#startRound].
@@ -41,6 +43,7 @@ final class AccessResolver {
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Map<String, Entries> restored = new ConcurrentHashMap<>();
   private final Map<String, Entries> directories = new ConcurrentHashMap<>();
+  private @Nullable Set<String> linkedFiles;
   private ItemTree tree = new ItemTree(List.of());
   private Departures departed = new Departures(tree, Side.LOCAL);
 
@@ -146,11 +149,20 @@ final class AccessResolver {
     if (origin.isEmpty()) {
       return Permissions.isReplaced(item)
           && (item.on(Side.LOCAL).attributes().mtime() < item.base().local().attributes().mtime()
-              || pair.local().wasPlacedAfterWriting(item.path()));
+              || pair.local().wasPlacedAfterWriting(item.path())
+              || (pair.local().predecessor(item.path()) == Predecessor.DELETED
+                  && linkedFiles().contains(item.path())));
     }
     return !Permissions.isReplaced(item)
         || !(ConflictName.original(origin.get()).equals(Optional.of(item.path()))
             || origin.get().matches(Pattern.quote(item.path()) + DRAFT_SUFFIX));
+  }
+
+  private synchronized Set<String> linkedFiles() throws IOException {
+    if (linkedFiles == null) {
+      linkedFiles = pair.remote().linkedFiles();
+    }
+    return linkedFiles;
   }
 
   private Optional<String> contested(String copy) throws IOException {

@@ -66,6 +66,8 @@ final class Derivations {
             && origin.on(Side.REMOTE).id() == origin.base().remote().id()) {
           closing.put(origin.path(), origin.on(Side.REMOTE));
         }
+      } else if (isPrivateReplacement(item)) {
+        restrictions.derive(item.path(), Mark.ofPrivate(local));
       } else if (item.base().local().type() != local.type()
           && Permissions.isDeliberate(local, pair.local().umask())
           && (local.isDirectory() || (remote.isFile() && !remote.foreign()))
@@ -90,6 +92,19 @@ final class Derivations {
     closing.values().removeIf(it -> it.foreign() || Modes.isPrivate(it.attributes().mode()));
     closing.keySet().removeAll(closed);
     return closing;
+  }
+
+  /// Returns whether a watch has seen that an owner-only replacement is no mere draft of a save.
+  private boolean isPrivateReplacement(Item item) {
+    return Permissions.isReplaced(item)
+        && Modes.isOwnerOnly(item.on(Side.LOCAL).attributes().mode())
+        && !Modes.isOwnerOnly(item.base().local().attributes().mode())
+        && !item.on(Side.REMOTE).foreign()
+        && switch (pair.local().predecessor(item.path())) {
+          case CLOSED -> true;
+          case DELETED -> Permissions.isDeliberate(item.on(Side.LOCAL), pair.local().umask());
+          case UNKNOWN -> false;
+        };
   }
 
   private static boolean isWritten(Item item) {

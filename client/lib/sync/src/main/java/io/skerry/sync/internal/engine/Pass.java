@@ -66,6 +66,9 @@ final class Pass {
 
   private boolean hasScanned;
 
+  /// Set once a portion has only deferred directories, after which nothing more is deferred.
+  private boolean stalled;
+
   /// Why [#makeRoom] could not rename an entry, by the new path.
   private final Map<String, String> unmovable = new HashMap<>();
 
@@ -158,6 +161,8 @@ final class Pass {
     runRounds(scope, whole);
     int size = FIRST_DEFERRED_DIRECTORIES;
     while (!deferred.isEmpty()) {
+      int waiting = deferred.size();
+      int applied = tracker.appliedCount();
       Set<String> portion = new HashSet<>();
       while (portion.size() < size && !deferred.isEmpty()) {
         String directory = requireNonNull(deferred.pollFirst());
@@ -168,14 +173,13 @@ final class Pass {
       }
       if (!portion.isEmpty()) {
         Set<String> paths = new HashSet<>(portion);
-        if (size > 1) { // Otherwise the last portion has made no progress.
-          // A restricted file may have been moved into the portion.
-          restrictions.marks().entrySet().stream()
-              .filter(it -> !it.getValue().directory())
-              .forEach(it -> paths.add(it.getKey()));
-        }
+        // A restricted file may have been moved into the portion.
+        restrictions.marks().entrySet().stream()
+            .filter(it -> !it.getValue().directory())
+            .forEach(it -> paths.add(it.getKey()));
         runRounds(paths, Set.of());
       }
+      stalled |= deferred.size() >= waiting && tracker.appliedCount() == applied;
       portion.removeAll(deferred);
       size = 1 + Math.min(newEntriesPerRound, 2 * portion.size());
     }
@@ -358,7 +362,7 @@ final class Pass {
     }
     restrictions.startScan();
     Scanner.Extent unlimited = Scanner.Extent.unlimited(scopes);
-    boolean mayDefer = mode != Mode.DRY_RUN && !rebinder.hasLostChanges();
+    boolean mayDefer = mode != Mode.DRY_RUN && !stalled && !rebinder.hasLostChanges();
     Scanner.Result found =
         scan(mayDefer ? new Scanner.Extent(scopes, newEntriesPerRound) : unlimited);
     if (!found.deferred().isEmpty() && MoveGuard.hasDepartures(found.tree())) {

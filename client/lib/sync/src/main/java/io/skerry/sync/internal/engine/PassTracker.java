@@ -275,6 +275,10 @@ final class PassTracker {
     return target == Side.LOCAL ? downloaded : uploaded;
   }
 
+  int appliedCount() {
+    return applied.size();
+  }
+
   synchronized SyncReport report() {
     return new SyncReport(
         uploaded.totals(),

@@ -227,7 +227,12 @@ final class Rebinder {
       return rebase(held, base, found, known);
     }
     if (known.equals(Optional.of(held))) {
-      return bind(held, found);
+      if (!found.isFile() || found.attributes().mtime() >= held.remote().attributes().mtime()) {
+        return bind(held, found);
+      }
+      // A user has returned to this content. Another device may yet repeat its earlier removal.
+      missing.add(change.path());
+      return new Entries(held.local().withoutStamp().withDigest(UNSEEN), found);
     }
     Entry recovered = atRecoveryPoint(change);
     if (hasArrived(change, recovered, known)) {

@@ -38,7 +38,7 @@ public final class SyncPair implements SyncLoop.Target {
   private static final String ROOTS = "roots";
   private static final String SELECTION = "selection";
   private static final String UNFINISHED = "unfinished";
-  private static final String UNION =
+  static final String UNION =
       "combining both sides without deleting anything, so files that only one side has deleted"
           + " return";
   private static final int MAX_HINTS = 20_000;

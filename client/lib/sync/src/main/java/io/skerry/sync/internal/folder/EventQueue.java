@@ -10,6 +10,12 @@ interface EventQueue extends AutoCloseable {
   enum Change {
     /// It is not a directory.
     FILE,
+    /// It is a file that was created or moved here.
+    FILE_ARRIVED,
+    /// It is a file whose permissions may have changed.
+    FILE_ATTRIBUTES,
+    /// It was a file that has been deleted.
+    FILE_DELETED,
     /// It is a directory whose permissions may have changed.
     ATTRIBUTES,
     /// It may be a new directory.

@@ -10,6 +10,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.Predecessor;
 import io.skerry.sync.internal.endpoint.RuleText;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
@@ -292,6 +293,12 @@ public final class FolderEndpoint implements Endpoint {
               && file.ctime() > Math.max(file.mtime(), parent.status().mtime());
       return file.isFile() && (closedLater || file.ctime() - file.mtime() > MAX_SAVE.toNanos());
     }
+  }
+
+  @Override
+  public Predecessor predecessor(String path) {
+    FolderWatcher current = watcher;
+    return current == null ? Predecessor.UNKNOWN : current.predecessor(path);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Predecessor;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.folder.DiskException.Kind;
 import io.skerry.sync.internal.folder.EventQueue.Change;
@@ -56,6 +57,7 @@ final class FolderWatcher implements AutoCloseable {
   /// The generation in which each path last changed. A hint remains until a cursor acknowledges it.
   private final Map<String, Long> hints = new HashMap<>();
 
+  private final Predecessors predecessors;
   private long generation = 1;
   private long acknowledged = 1;
   private @Nullable Object stateWatch;
@@ -71,6 +73,7 @@ final class FolderWatcher implements AutoCloseable {
       Endpoint.WatchFilter filter) {
     this.filter = filter;
     this.tree = tree;
+    this.predecessors = new Predecessors(tree);
     this.state = state;
     this.notices = notices;
     this.onChange = onChange;
@@ -196,10 +199,16 @@ final class FolderWatcher implements AutoCloseable {
             ? Long.parseLong(cursor.substring(cursorPrefix.length()))
             : 0;
     hints.values().removeIf(changed -> changed <= seen);
+    predecessors.acknowledge(seen);
     boolean all = queue == null || seen < acknowledged || hints.containsKey("");
     acknowledged = Math.max(acknowledged, seen);
     return new Endpoint.Hints(
         all ? Set.of("") : Set.copyOf(hints.keySet()), cursorPrefix + generation++);
+  }
+
+  synchronized Predecessor predecessor(String path) {
+    drain(true);
+    return predecessors.of(path);
   }
 
   private void drain(boolean complete) {
@@ -256,6 +265,7 @@ final class FolderWatcher implements AutoCloseable {
       if (change == Change.LEFT) {
         removeWatches(path);
       }
+      predecessors.observe(path, change, generation);
       hint(path, change == Change.APPEARED || change == Change.ATTRIBUTES);
       if (filter.holdsRules(path)) {
         hint(TreePath.parent(path), true);

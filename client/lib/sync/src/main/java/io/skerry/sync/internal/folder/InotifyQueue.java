@@ -101,13 +101,22 @@ final class InotifyQueue implements EventQueue {
     } else if ((mask & IN_IGNORED) != 0) {
       listener.ended(watch);
     } else if ((mask & IN_ISDIR) == 0) {
-      listener.changed(watch, FileNames.decode(name), Change.FILE);
+      listener.changed(watch, FileNames.decode(name), ofFile(mask));
     } else if ((mask & IN_ATTRIB) != 0) {
       listener.changed(watch, FileNames.decode(name), Change.ATTRIBUTES);
     } else {
       Change change = (mask & (IN_MOVED_FROM | IN_DELETE)) != 0 ? Change.LEFT : Change.APPEARED;
       listener.changed(watch, FileNames.decode(name), change);
     }
+  }
+
+  private static Change ofFile(int mask) {
+    return switch (mask) {
+      case IN_CREATE, IN_MOVED_TO -> Change.FILE_ARRIVED;
+      case IN_ATTRIB -> Change.FILE_ATTRIBUTES;
+      case IN_DELETE -> Change.FILE_DELETED;
+      default -> Change.FILE;
+    };
   }
 
   @Override

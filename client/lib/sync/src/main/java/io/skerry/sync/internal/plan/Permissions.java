@@ -98,7 +98,14 @@ public final class Permissions {
     Entry local = item.on(Side.LOCAL);
     int mode = local.attributes().mode();
     int before = item.base().local().attributes().mode();
-    boolean accidental = isDefault(local, facts.umask()) || (mode == DRAFT_MODE && facts.shared());
+    // Only the save of an existing file may get back permissions that the umask has removed.
+    boolean saved =
+        step.expected().isFile() && (Modes.isExecutable(before) || !Modes.isExecutable(mode));
+    boolean accidental =
+        isDefault(local, facts.umask())
+            ? saved
+                || !Modes.restricts(Modes.withExecutable(before, Modes.isExecutable(mode)), mode)
+            : mode == DRAFT_MODE && facts.shared();
     boolean overwritten = step.target() == Side.LOCAL && step.kind() == Step.Kind.COPY;
     if (!isReplaced(item)
         || !((accidental && !facts.moved())

@@ -223,7 +223,7 @@ final class PassInvariants {
   private boolean hasKnownAcl(String path) {
     return remoteBefore.hasAcl(path)
         && !interrupted.contains(path)
-        && client.notices.stream().skip(earlierNotices).noneMatch(it -> it.contains("a backup"))
+        && client.notices.stream().skip(earlierNotices).noneMatch(it -> it.contains(SyncPair.UNION))
         && base(path, Side.REMOTE).id() == remoteBefore.node(path).entry().id();
   }
 

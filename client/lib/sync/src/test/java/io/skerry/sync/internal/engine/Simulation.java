@@ -83,8 +83,11 @@ final class Simulation implements AutoCloseable {
   private final Map<MemoryEndpoint, Refusal> refusals = new HashMap<>();
   private final Set<String> duplicates = new HashSet<>();
 
-  /// The paths whose inode the writer has replaced, each with the mode that it had.
+  /// The paths whose inode the writer has replaced in this epoch.
   private final Set<String> replaced = new HashSet<>();
+
+  /// Each path with the modes that it has had in this epoch.
+  private final Set<String> formerModes = new HashSet<>();
 
   /// Counts the edits and passes, to recognize a pass that ran alone.
   private int events;
@@ -118,7 +121,9 @@ final class Simulation implements AutoCloseable {
       client.disk.ignoresCase = !sites && random.nextInt(4) == 0;
       ConflictPolicy policy = pick(List.of(ConflictPolicy.values()));
       client.restart(client.options.withConflicts(path -> policy));
-      log(client, policy + ", hints: " + client.disk.givesHints);
+      log(
+          client,
+          "%s, hints: %b, umask %o".formatted(policy, client.disk.givesHints, client.disk.umask));
       clients.add(client);
       trees.put(name, client.disk);
     }
@@ -142,6 +147,8 @@ final class Simulation implements AutoCloseable {
       converge();
       checkInvariants();
       user.agreeOn(cluster);
+      replaced.clear();
+      formerModes.clear();
     }
   }
 
@@ -186,10 +193,11 @@ final class Simulation implements AutoCloseable {
     before.forEach((path, node) -> {
       Entry now = tree(name).entry(path);
       if (node.entry().id() != now.id() || node.entry().type() != now.type()) {
-        int mode = node.entry().attributes().mode();
-        replaced.add(path + " " + Modes.withExecutable(mode, true));
-        replaced.add(path + " " + Modes.withExecutable(mode, false));
+        replaced.add(path);
       }
+      int mode = node.entry().attributes().mode();
+      formerModes.add(path + " " + Modes.withExecutable(mode, true));
+      formerModes.add(path + " " + Modes.withExecutable(mode, false));
     });
     ownedLines.addAll(ownedLines(tree(name)));
     rememberWriter();
@@ -370,7 +378,8 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  private static SyncReport syncAndConfirm(SimulatedClient client, Scan scan) throws IOException {
+  private SyncReport syncAndConfirm(SimulatedClient client, Scan scan) throws IOException {
+    calls = 0;
     SyncReport report = client.pair.sync(scan);
     boolean held = report.problems().stream().anyMatch(p -> p.kind().awaitsConfirmation());
     return held ? client.pair.confirm() : report;
@@ -462,8 +471,12 @@ final class Simulation implements AutoCloseable {
       int now = mode(tree, path);
       assertTrue(
           now == mode
-              || (tree.isDisk && (now == (mode & 0700) || replaced.contains(path + " " + now))),
-          () -> "the only edited tree was modified: mode of " + path);
+              || (tree.isDisk
+                  && (now == (mode & 0700)
+                      || (replaced.contains(path) && formerModes.contains(path + " " + now)))),
+          () ->
+              "the only edited tree was modified: %s has mode %o, not %o"
+                  .formatted(path, now, mode));
     });
   }
 

@@ -1,20 +1,19 @@
-package io.skerry.transfer.cluster;
+package io.skerry.client;
 
-import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Set;
 
 /// Finds the private directories inside shares. One outside them, such as a home directory,
 /// withholds nothing from anybody, and copying from it is how files get shared.
-final class PrivateDirectories {
+public final class PrivateDirectories {
   private static final Set<ErrorCode> INVISIBLE =
       Set.of(ErrorCode.NOT_FOUND, ErrorCode.PERMISSION_DENIED, ErrorCode.ROLE_REFUSED);
 
   private PrivateDirectories() {}
 
   /// Returns whether a directory is one of them, or lies in one.
-  static boolean withhold(FileSystem files, String directory) throws SkerryException {
+  public static boolean withhold(FileSystem files, String directory) throws SkerryException {
     try {
       String path = files.realPath(directory);
       int outermost =
@@ -33,5 +32,17 @@ final class PrivateDirectories {
       }
     }
     return false;
+  }
+
+  /// Returns what the copy of an entry must withhold because it leaves one of them.
+  public static Restrictions ofCopy(FileSystem from, String source, FileSystem to, String target)
+      throws SkerryException {
+    return withhold(from, parent(source)) && !withhold(to, parent(target))
+        ? Restrictions.PRIVATE
+        : Restrictions.NONE;
+  }
+
+  private static String parent(String path) {
+    return path.substring(0, Math.max(1, path.lastIndexOf('/')));
   }
 }
