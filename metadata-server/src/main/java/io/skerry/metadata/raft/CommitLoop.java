@@ -345,6 +345,7 @@ final class CommitLoop implements AutoCloseable {
     InFlightBatch inFlight = delegations.startBatch();
     Optional<ClusterMap> known = mapTerm == term ? map : Optional.empty();
     Batch batch = new Batch(baseState.get(), openFiles, known, inFlight);
+    view.reuseIterators();
     var start = new StartTimeline(timeline + term, view.index(), System.currentTimeMillis());
     return Optional.of(new PendingBatch(term, view, batch, inFlight, start));
   }

@@ -13,6 +13,7 @@ final class SharedSnapshot {
   private final ReadOptions options;
   private final ReadOptions cacheOnlyOptions;
   private final UnflushedRows unflushed = new UnflushedRows();
+  private final EmptyRanges emptyRanges = new EmptyRanges();
   private final long storedIndex;
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile long index;
@@ -43,6 +44,10 @@ final class SharedSnapshot {
   /// Returns options under which a read fails instead of accessing the disk.
   ReadOptions cacheOnlyOptions() {
     return cacheOnlyOptions;
+  }
+
+  EmptyRanges emptyRanges() {
+    return emptyRanges;
   }
 
   UnflushedRows unflushed() {

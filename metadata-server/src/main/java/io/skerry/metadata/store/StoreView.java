@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -27,6 +26,8 @@ public final class StoreView implements View {
   private final Database database;
   private final long index;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private boolean reusing;
+  private @Nullable ReusedIterators reused;
 
   /// @param snapshot the view takes over one reference and releases it on close
   StoreView(SharedSnapshot snapshot) {
@@ -116,58 +117,79 @@ public final class StoreView implements View {
         : Optional.of((R) RowCodec.decodeStored(key.table(), value));
   }
 
+  /// Keeps iterators until the view is closed, which pins memtables and files. For a short-lived
+  /// view with many scans, all on the calling thread.
+  public void reuseIterators() {
+    reusing = true;
+  }
+
   @Override
-  @SuppressWarnings("unchecked")
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     checkOpen();
-    List<R> rows = new ArrayList<>();
-    long startNanos = System.nanoTime();
     byte[] from = Keys.of(range.table(), range.from());
     byte[] upperBound = Keys.upperBound(Keys.of(range.table(), range.prefix()));
+    if (snapshot.emptyRanges().contains(from, upperBound)) {
+      return merge(null, range, limit);
+    } else if (reusing) {
+      reused = reused == null ? new ReusedIterators(snapshot) : reused;
+      return scan(reused.upTo(range.table(), upperBound), range, from, upperBound, limit);
+    }
     try (Slice end = new Slice(upperBound);
         ReadOptions bounded =
             new ReadOptions().setSnapshot(snapshot.snapshot()).setIterateUpperBound(end);
         RocksIterator iterator = database.rocks().newIterator(bounded)) {
-      iterator.seek(from);
-      merge(iterator, range, limit, row -> rows.add((R) row));
+      return scan(iterator, range, from, upperBound, limit);
+    }
+  }
+
+  private <R extends Row> List<R> scan(
+      RocksIterator iterator, RowRange<R> range, byte[] from, byte[] upperBound, int limit) {
+    long startNanos = System.nanoTime();
+    iterator.seek(from);
+    boolean empty = !iterator.isValid();
+    List<R> rows = merge(empty ? null : iterator, range, limit);
+    try {
       iterator.status();
-      if (collectsTombstones(range)) {
-        database.tombstones().onScan(from, upperBound, rows.size(), startNanos);
-      }
     } catch (RocksDBException e) {
       throw database.readFailed(e);
+    }
+    if (empty) {
+      snapshot.emptyRanges().add(from, upperBound);
+    }
+    if (collectsTombstones(range)) {
+      database.tombstones().onScan(from, upperBound, rows.size(), startNanos);
     }
     return rows;
   }
 
-  /// Emits up to `limit` rows in key order. Buffered changes take precedence over stored rows.
-  private void merge(RocksIterator stored, RowRange<?> range, int limit, Consumer<Row> rows) {
+  /// Returns up to `limit` rows in key order. Buffered changes take precedence over stored rows.
+  ///
+  /// @param stored null if the database has no rows in the range
+  @SuppressWarnings("unchecked") // a RowRange<R> contains only rows of type R
+  private <R extends Row> List<R> merge(
+      @Nullable RocksIterator stored, RowRange<R> range, int limit) {
+    List<R> rows = new ArrayList<>();
     UnflushedRows.Changes changes = snapshot.unflushed().scan(range, index);
     UnflushedRows.Version changed = changes.next();
-    int remaining = limit;
-    while (remaining > 0 && (changed != null || stored.isValid())) {
+    while (rows.size() < limit && stored != null && stored.isValid()) {
       int order = changed == null ? 1 : compare(changed.key(), stored);
-      Optional<Row> row;
       if (changed == null || order > 0) {
-        row = Optional.of(RowCodec.decodeStored(range.table(), stored.value()));
+        rows.add((R) RowCodec.decodeStored(range.table(), stored.value()));
       } else {
-        row = changed.row();
+        changed.row().ifPresent(row -> rows.add((R) row));
         changed = changes.next();
       }
-      if (row.isPresent()) {
-        rows.accept(row.get());
-        remaining--;
-      }
-      if (order >= 0 && remaining > 0) {
+      if (order >= 0 && rows.size() < limit) {
         stored.next(); // only when needed: this may skip many tombstones
       }
     }
+    for (; rows.size() < limit && changed != null; changed = changes.next()) {
+      changed.row().ifPresent(row -> rows.add((R) row));
+    }
+    return rows;
   }
 
   private static int compare(byte[] key, RocksIterator stored) {
-    if (!stored.isValid()) {
-      return -1;
-    }
     byte[] fullKey = stored.key();
     return Arrays.compareUnsigned(key, 0, key.length, fullKey, 1, fullKey.length);
   }
@@ -181,6 +203,7 @@ public final class StoreView implements View {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
+      Optional.ofNullable(reused).ifPresent(ReusedIterators::close);
       snapshot.release();
     }
   }
