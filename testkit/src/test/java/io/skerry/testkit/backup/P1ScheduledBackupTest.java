@@ -3,12 +3,14 @@ package io.skerry.testkit.backup;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -93,7 +95,9 @@ class P1ScheduledBackupTest {
       LocalCluster cluster, Skerry admin, Path volume, BackupStatus first) throws IOException {
     Backups backups = admin.cluster().backups();
     Path unmounted = Files.move(volume, directory.resolve("unmounted"));
-    backups.setSchedule(new BackupSchedule(Duration.ofSeconds(1), 1));
+    var unconfirmed = new BackupSchedule(Duration.ofSeconds(1), 1);
+    assertThrows(SkerryException.class, () -> backups.setSchedule(unconfirmed));
+    backups.setMetadataSchedule(Duration.ofSeconds(1), 1);
     cluster.kill(cluster.awaitLeader(0));
     await().atMost(TIMEOUT).until(() -> isFailing(admin));
     assertEquals(List.of(first), backups.list());

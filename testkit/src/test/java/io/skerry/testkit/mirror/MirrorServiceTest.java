@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.ActivityEntry;
 import io.skerry.client.ActivityFilter;
 import io.skerry.client.Skerry;
 import io.skerry.client.VersionStatus;
@@ -129,6 +130,32 @@ class MirrorServiceTest extends TwoNamespaces {
         files.activity().list(b + "plan", ActivityFilter.ALL, 0, 10).entries().stream()
             .map(it -> it.author().user())
             .toList());
+  }
+
+  @Test
+  void replicaNamesTheUsersWhoDeletedAndRenamedAtThePrimary(LocalCluster cluster) throws Exception {
+    files.createDirectories(a + "team/tree", 0777);
+    for (String name : List.of("deleted", "renamed", "tree/file")) {
+      write(a + "team/" + name, name);
+    }
+    pair(Mode.PUSH);
+    runOnce();
+    try (Skerry alice = cluster.connect("alice");
+        Skerry bob = cluster.connect("bob")) {
+      alice.files().delete(a + "team/deleted");
+      bob.files().deleteTree(a + "team/tree");
+      bob.files().rename(a + "team/renamed", a + "team/moved", /* replace= */ false);
+    }
+    runOnce();
+    for (var change : Map.of("deleted", "alice", "tree", "bob", "moved", "bob").entrySet()) {
+      ActivityEntry last =
+          files
+              .activity()
+              .list(b + "team/" + change.getKey(), ActivityFilter.ALL, 0, 1)
+              .entries()
+              .getFirst();
+      assertEquals(change.getValue(), last.author().user(), change.getKey());
+    }
   }
 
   private List<String> writeUntilReadOnly() {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The exact attributes of a file, directory, symbolic link or special file. Neither a umask nor
 /// the parent's default ACL applies. Only the owner or an administrator may set them, and needs no
@@ -105,181 +106,96 @@ public record EntryAttributes(
 
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
-    return new EntryAttributes(
-        newMode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> it.mode = newMode);
   }
 
   /// Returns a copy with other timestamps.
   public EntryAttributes withTimes(Optional<Instant> newAtime, Optional<Instant> newMtime) {
-    return new EntryAttributes(
-        mode,
-        newAtime,
-        newMtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> {
+      it.atime = newAtime;
+      it.mtime = newMtime;
+    });
   }
 
   /// Returns a copy with another owner and group.
   public EntryAttributes withOwners(Optional<String> newOwner, Optional<String> newGroup) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        newOwner,
-        newGroup,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> {
+      it.owner = newOwner;
+      it.group = newGroup;
+    });
   }
 
   /// Returns a copy with other extended attributes.
   public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        newXattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> it.xattrs = newXattrs);
   }
 
   /// Returns a copy with other ACLs.
   public EntryAttributes withAcls(List<AclEntry> newAcl, List<AclEntry> newDefaultAcl) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        newAcl,
-        newDefaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> {
+      it.acl = newAcl;
+      it.defaultAcl = newDefaultAcl;
+    });
   }
 
   /// Returns a copy with [#inherit] set.
   public EntryAttributes inheriting() {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        true,
-        mirrored,
-        fromUmask,
-        sharing,
-        writer);
+    return copy(it -> it.inherit = true);
   }
 
   /// Returns a copy with another value of [#fromUmask].
   public EntryAttributes withFromUmask(boolean value) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        value,
-        sharing,
-        writer);
+    return copy(it -> it.fromUmask = value);
   }
 
   /// Returns a copy with other sharing.
   public EntryAttributes withSharing(Optional<EntrySharing> newSharing) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        newSharing,
-        writer);
+    return copy(it -> it.sharing = newSharing);
   }
 
   /// Returns a copy with a writer.
   public EntryAttributes withWriter(String newWriter) {
-    return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        mirrored,
-        fromUmask,
-        sharing,
-        Optional.of(newWriter));
+    return copy(it -> it.writer = Optional.of(newWriter));
   }
 
   /// Returns a copy with [#mirrored] set.
   public EntryAttributes asMirrored() {
+    return copy(it -> it.mirrored = true);
+  }
+
+  private EntryAttributes copy(Consumer<Draft> change) {
+    Draft it = new Draft();
+    change.accept(it);
     return new EntryAttributes(
-        mode,
-        atime,
-        mtime,
-        owner,
-        group,
-        xattrs,
-        acl,
-        defaultAcl,
-        inherit,
-        true,
-        fromUmask,
-        sharing,
-        writer);
+        it.mode,
+        it.atime,
+        it.mtime,
+        it.owner,
+        it.group,
+        it.xattrs,
+        it.acl,
+        it.defaultAcl,
+        it.inherit,
+        it.mirrored,
+        it.fromUmask,
+        it.sharing,
+        it.writer);
+  }
+
+  /// A mutable copy for the `with` methods.
+  private final class Draft {
+    private int mode = mode();
+    private Optional<Instant> atime = atime();
+    private Optional<Instant> mtime = mtime();
+    private Optional<String> owner = owner();
+    private Optional<String> group = group();
+    private Map<String, byte[]> xattrs = xattrs();
+    private List<AclEntry> acl = acl();
+    private List<AclEntry> defaultAcl = defaultAcl();
+    private boolean inherit = inherit();
+    private boolean mirrored = mirrored();
+    private boolean fromUmask = fromUmask();
+    private Optional<EntrySharing> sharing = sharing();
+    private Optional<String> writer = writer();
   }
 }

@@ -167,6 +167,11 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     int store = name.isEmpty() ? 0 : storeId(name);
     long seconds = request.getSchedule().getIntervalSeconds();
     int keep = request.getSchedule().getKeep();
+    if (store == 0 && seconds != 0 && !request.getMetadataOnly()) {
+      throw RpcException.invalid(
+          "without a store, backups would contain no file data; name one, or ask for metadata"
+              + " only");
+    }
     var _ =
         submitAudited(
             "SetBackupSchedule every="

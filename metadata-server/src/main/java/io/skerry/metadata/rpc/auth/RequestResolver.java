@@ -163,6 +163,14 @@ public final class RequestResolver {
     if (PeerCertificate.CURRENT.get().isLink()) {
       return visitor(snapshot().withHomes(authenticated, user.uid()));
     }
+    if (identity.role() == Role.MIRROR && Impersonation.CLAIM.get() != null) {
+      // A mirror keeps its rights, and only names the user whose change it repeats.
+      return snapshot()
+          .withHomes(authenticated, user.uid())
+          .withNames(names)
+          .withWithdrawals(withdrawn)
+          .withAuthor(new Author(names.user(Impersonation.CLAIM.get().uid()), Optional.empty()));
+    }
     Caller effective =
         Optional.ofNullable(Impersonation.CLAIM.get())
             .map(claim ->

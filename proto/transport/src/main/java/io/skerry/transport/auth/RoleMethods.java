@@ -49,7 +49,7 @@ final class RoleMethods {
               methods("Attribute", "SetExtendedAttribute RemoveExtendedAttribute SetAcl"),
               methods("Snapshot", "CreateSnapshot ListSnapshots"),
               methods("Snapshot", "DiffSnapshots CompareExtents"),
-              methods("Version", "ListVersions"),
+              methods("Version", "ListVersions ListActivity"),
               methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
               methods("Access", "ExportAccess ImportAccess ListAccountIds"),
               methods("Access", "ExportWithdrawals ImportWithdrawals"),

@@ -100,8 +100,12 @@ public interface Backups {
 
   /// Replaces the schedule. Surplus backups are released when the next scheduled one is complete.
   ///
-  /// @throws SkerryException INVALID_ARGUMENT if a value is out of range
+  /// @throws SkerryException INVALID_ARGUMENT if a value is out of range, or the schedule is
+  ///   enabled and has no store
   void setSchedule(BackupSchedule schedule) throws SkerryException;
+
+  /// Like [#setSchedule], for backups without file data in the server's `backupDir`.
+  void setMetadataSchedule(Duration every, int keep) throws SkerryException;
 
   /// Confirms a restore. The cluster takes over its external stores from the original, and then
   /// deletes the data that was written after the backup and the backups that [#list] does not show.

@@ -121,7 +121,8 @@ public final class SnapshotReplicator implements Closeable {
       while (!new DifferenceScan(round).run(snapshot)) {
         round = round.withoutCommon();
       }
-      new TargetUpdate(round, bytesPerSecond).run();
+      new TargetUpdate(round, new SourceAuthors(round, snapshot, carriesSharing), bytesPerSecond)
+          .run();
       if (!round.tracker().hasProblems()) {
         round.copies().completeRound(snapshot);
       }

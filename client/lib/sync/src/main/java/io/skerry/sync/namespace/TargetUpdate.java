@@ -28,9 +28,11 @@ final class TargetUpdate {
   private final InodeTree target;
   private final AttributeCopier attributes;
   private final EntryCopier entries;
+  private final SourceAuthors authors;
   private final String holding = ".skerry-mirror-" + UUID.randomUUID();
 
-  TargetUpdate(RoundContext round, long bytesPerSecond) {
+  TargetUpdate(RoundContext round, SourceAuthors authors, long bytesPerSecond) {
+    this.authors = authors;
     this.round = round;
     work = round.work();
     target = round.target();
@@ -89,7 +91,7 @@ final class TargetUpdate {
     }
     forStrays(
         Worklist.Fate.MOVED,
-        it -> target.files().rename(path(it), held("/" + it.inode()), /* replace= */ false));
+        it -> authors.of(it.path()).rename(path(it), held("/" + it.inode()), /* replace= */ false));
     return !round.tracker().hasProblems();
   }
 
@@ -102,8 +104,8 @@ final class TargetUpdate {
         name.path(),
         0,
         () -> {
-          target
-              .files()
+          authors
+              .of(name.path())
               .rename(
                   held("/" + name.target()),
                   target.path(name.parent(), name.name()),
@@ -129,14 +131,14 @@ final class TargetUpdate {
 
   private void deleteFile(Stray stray) throws SkerryException {
     if (stray.type() != FileType.DIRECTORY) {
-      target.files().delete(path(stray));
+      authors.of(stray.path()).delete(path(stray));
       round.tracker().changed(Action.DELETE, stray.type(), stray.path(), "");
     }
   }
 
   private void deleteTree(Stray stray) throws SkerryException {
     if (stray.type() == FileType.DIRECTORY) {
-      target.files().deleteTree(path(stray));
+      authors.of(stray.path()).deleteTree(path(stray));
       round.tracker().changed(Action.DELETE, stray.type(), stray.path(), "");
     }
   }

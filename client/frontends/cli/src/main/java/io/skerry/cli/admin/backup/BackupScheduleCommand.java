@@ -77,6 +77,9 @@ public final class BackupScheduleCommand extends Subcommand {
           if (off) {
             backups.setSchedule(BackupSchedule.OFF);
             terminal().note("existing backups retain data until you run: skerry backup release ID");
+          } else if (metadataOnly) {
+            BackupSchedule next = backups.schedule().with(interval, keep, store);
+            backups.setMetadataSchedule(next.every(), next.keep());
           } else if (change) {
             backups.setSchedule(changed(cluster, interval));
           }
@@ -91,9 +94,6 @@ public final class BackupScheduleCommand extends Subcommand {
   private BackupSchedule changed(ClusterAdmin cluster, Optional<Duration> interval)
       throws IOException {
     BackupSchedule next = cluster.backups().schedule().with(interval, keep, store);
-    if (metadataOnly) {
-      return new BackupSchedule(next.every(), next.keep());
-    }
     if (next.store().isEmpty()) {
       List<StoreSummary> stores = cluster.stores().list();
       throw CommandException.of(

@@ -313,7 +313,18 @@ final class BackupCalls implements Backups {
 
   @Override
   public void setSchedule(BackupSchedule schedule) throws SkerryException {
-    var request = SetBackupScheduleRequest.newBuilder();
+    setSchedule(schedule, SetBackupScheduleRequest.newBuilder());
+  }
+
+  @Override
+  public void setMetadataSchedule(Duration every, int keep) throws SkerryException {
+    setSchedule(
+        new BackupSchedule(every, keep),
+        SetBackupScheduleRequest.newBuilder().setMetadataOnly(true));
+  }
+
+  private void setSchedule(BackupSchedule schedule, SetBackupScheduleRequest.Builder request)
+      throws SkerryException {
     request
         .getScheduleBuilder()
         .setIntervalSeconds(schedule.every().toSeconds())
