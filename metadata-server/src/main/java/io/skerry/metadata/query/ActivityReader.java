@@ -88,6 +88,10 @@ public final class ActivityReader {
     };
   }
 
+  boolean isVisible(FeedBatch row, Location location) {
+    return viewOf(row).isVisible(location);
+  }
+
   private static boolean isReplaced(Event earlier, Location location) {
     return earlier.kind() == Kind.REMOVED
         && earlier.replaced()

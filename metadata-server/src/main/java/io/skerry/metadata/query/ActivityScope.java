@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The file or tree whose activity is read. It is matched by inode, which follows renames, and by
 /// the path that entries had at the time, which covers what has been deleted or replaced.
@@ -44,10 +45,11 @@ public record ActivityScope(Optional<InodeId> inode, List<String> path) {
     }
   }
 
-  boolean contains(FeedBatch batch, FeedBatch.Event event) {
+  /// @param visible a location that the caller cannot see does not count
+  boolean contains(FeedBatch batch, FeedBatch.Event event, Predicate<Location> visible) {
     return inode.equals(Optional.of(event.subject().inode()))
-        || contains(batch, event.location())
-        || contains(batch, event.from());
+        || (contains(batch, event.location()) && visible.test(event.location()))
+        || (contains(batch, event.from()) && visible.test(event.from()));
   }
 
   private boolean contains(FeedBatch batch, Location location) {

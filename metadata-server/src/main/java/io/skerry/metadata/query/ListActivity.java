@@ -157,7 +157,7 @@ public final class ListActivity {
             Math.min(bounds.last(), low + MAX_SCANNED),
             (batch, number) -> {
               Event event = batch.event(number);
-              boolean inside = scope.contains(batch, event);
+              boolean inside = scope.contains(batch, event, it -> reader.isVisible(batch, it));
               if (inside || everywhere) {
                 boolean selected = filter.selects(batch, event.cause());
                 reader
@@ -174,7 +174,7 @@ public final class ListActivity {
     Event event = batch.event(number);
     return !event.replaced()
         && filter.selects(batch, event.cause())
-        && scope.contains(batch, event);
+        && scope.contains(batch, event, it -> reader.isVisible(batch, it));
   }
 
   private long end(long position) {

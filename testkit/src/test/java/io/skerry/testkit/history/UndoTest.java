@@ -139,6 +139,43 @@ class UndoTest {
   }
 
   @Test
+  void aWriterUndoesEditsOfFilesThatOthersOwn() throws IOException {
+    Map<String, String> before = team.tree();
+    ActivityFilter mistake = team.from("bob");
+    team.write(bob, "a", "wrong");
+    team.write(bob, "docs/c", "wrong");
+    team.move(bob, "docs/c", "c");
+    bob.files().truncate(team.path("b"), 0);
+
+    undo(bob, mistake);
+
+    assertEquals(Map.of(), skipped);
+    assertEquals(before, team.tree());
+  }
+
+  @Test
+  void aWriterGetsNoContentBackThatWasPrivate() throws IOException {
+    alice.files().setMode(team.path("a"), 0600);
+    ActivityFilter edit = team.from("alice");
+    team.write(alice, "a", "without the secret");
+    alice.files().setMode(team.path("a"), 0644);
+
+    undo(bob, edit);
+
+    assertEquals("without the secret", team.tree().get("a"));
+    assertTrue(skipped.get("a").startsWith("refused"), skipped.toString());
+  }
+
+  @Test
+  void aPrivateDirectoryDoesNotShowWhatWasMovedIntoIt() throws IOException {
+    alice.files().createDirectory(team.path("closed"), 0700);
+    ActivityFilter recent = team.from("");
+    team.move(alice, "a", "closed/a");
+    assertEquals(List.of(), activity(bob, team.path("closed"), recent));
+    assertEquals(List.of("alice moved-out a"), activity(bob, team.top, recent));
+  }
+
+  @Test
   void keepsAndListsWhatOthersDidLater() throws IOException {
     ActivityFilter attack = team.from("bob");
     team.write(bob, "a", "bob's");

@@ -166,9 +166,10 @@ class P5MirrorIdentityTest {
 
     assertFails(ErrorCode.STALE, () -> files.truncate(trashed, 0));
     assertFails(ErrorCode.ROLE_REFUSED, () -> files.snapshots().delete(NAMESPACE, "kept"));
-    assertFails(
-        ErrorCode.NOT_PERMITTED,
-        () -> files.impersonate(new PosixUser(1000, 1000, List.of())).stat("/confined"));
+    // Naming an author gives none of that user's rights.
+    FileSystem asAuthor = files.impersonate(new PosixUser(0, 0, List.of()));
+    assertFails(ErrorCode.STALE, () -> asAuthor.truncate(trashed, 0));
+    assertThrows(SkerryException.class, () -> asAuthor.stat("/demo"));
     String other =
         MirrorToken.parse(admin.cluster().mirrors().createToken(NAMESPACE, TIMEOUT))
             .account()

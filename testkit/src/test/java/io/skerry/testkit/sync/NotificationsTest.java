@@ -127,7 +127,9 @@ class NotificationsTest {
     startDaemon("");
     awaitShown(
         2,
-        "Skerry: deletions or rewrites in a await .* Run: skerry sync confirm " + folder + " .*");
+        "Skerry: deletions or rewrites in a await .* Run: skerry sync confirm --restore "
+            + folder
+            + " .*");
 
     stopDaemon();
     startDaemon("");

@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.share.Restrictions;
 import io.skerry.metadata.state.Outcome;
@@ -34,20 +35,13 @@ record RevertContent(
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    PathWalk walk = new PathWalk(state, caller);
-    if (state
-        .get(Inode.key(target.namespace(), target.base()))
-        .filter(it -> it.links() > 0)
-        .isEmpty()) {
-      throw new RejectedException(ErrorCode.STALE);
-    }
-    Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
+
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
     Permissions.require(state, caller, file, Permissions.WRITE);
     if (file.version() != version) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    Optional<Inode> source =
-        prior.empty() ? Optional.empty() : Optional.of(source(state, walk, file));
+    Optional<Inode> source = prior.empty() ? Optional.empty() : Optional.of(source(state, file));
     new FileContent(state, file, nowNanos).removeRange(0, Long.MAX_VALUE);
     Inode written =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
@@ -64,13 +58,16 @@ record RevertContent(
     return Outcome.done(file.id().value());
   }
 
-  private Inode source(Overlay state, PathWalk walk, Inode file) throws RejectedException {
+  private Inode source(Overlay state, Inode file) throws RejectedException {
     InodeId id =
         inVersions(state, file)
             .or(() -> inSnapshots(state, file))
             .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
-    Inode source = walk.resolveToRead(new FileTarget(file.namespace(), id, List.of()));
-    Permissions.require(state, caller, source, Permissions.READ);
+    Inode source = HistoryView.of(state).get(Inode.key(file.namespace(), id)).orElseThrow();
+    if (!new HistoryPermissions(state, caller).isAllowed(source, Permissions.READ)) {
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED, "you may not read its earlier content");
+    }
     return source;
   }
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.model.history.VersionName;
@@ -57,7 +58,8 @@ public record UndoChange(
           case MOVED -> moveBack(state, Rename.RenameMode.NO_REPLACE);
           case EXCHANGED -> moveBack(state, Rename.RenameMode.EXCHANGE);
           case CONTENT ->
-              new RevertContent(nowNanos, caller, file(), version, event.prior()).execute(state);
+              new RevertContent(nowNanos, caller, file(state), version, event.prior())
+                  .execute(state);
           case ATTRIBUTES ->
               throw RejectedException.invalid("A change of attributes cannot be undone");
         };
@@ -68,8 +70,18 @@ public record UndoChange(
     return event.subject().inode();
   }
 
-  private FileTarget file() {
-    return new FileTarget(at.namespace(), inode(), List.of());
+  /// Returns a present name of the file, because only its owner may use its inode ID.
+  private FileTarget file(Overlay state) throws RejectedException {
+    Inode file = linked(state).orElseThrow(UndoChange::moved);
+    boolean unmoved =
+        state
+            .get(Dentry.key(at.namespace(), at.base(), at.names().getFirst()))
+            .filter(it -> it.child().equals(inode()))
+            .isPresent();
+    VersionName name = VersionName.of(file);
+    return unmoved
+        ? at
+        : pinned(state, new FileTarget(at.namespace(), name.directory(), List.of(name.name())));
   }
 
   private Optional<Inode> linked(Overlay state) {
@@ -99,11 +111,8 @@ public record UndoChange(
   /// A file is removed under its present name, because its later renames are undone with it.
   private Outcome remove(Overlay state) throws RejectedException {
     if (event.subject().type() != FileType.DIRECTORY) {
-      VersionName name = VersionName.of(linked(state).orElseThrow(UndoChange::moved));
-      FileTarget present = new FileTarget(at.namespace(), name.directory(), List.of(name.name()));
       var expected = new Unlink.ExpectedVersion(inode(), version);
-      return new Unlink(nowNanos, caller, pinned(state, present), Optional.of(expected))
-          .execute(state);
+      return new Unlink(nowNanos, caller, file(state), Optional.of(expected)).execute(state);
     } else if (!event.subject().hasChildren()) {
       return new RemoveDirectory(nowNanos, caller, pinned(state, at)).execute(state);
     }
@@ -118,7 +127,7 @@ public record UndoChange(
     if (slot(state, at).entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     } else if (linked(state).filter(it -> !it.isDirectory()).isPresent()) {
-      return new MakeLink(nowNanos, caller, file(), at).execute(state);
+      return new MakeLink(nowNanos, caller, file(state), at).execute(state);
     } else if (state
         .get(TrashedInode.key(at.namespace(), trash))
         .filter(it -> it.inode().equals(inode()))

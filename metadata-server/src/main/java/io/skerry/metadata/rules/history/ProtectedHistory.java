@@ -13,7 +13,7 @@ import java.time.Duration;
 public final class ProtectedHistory {
   /// Ends an error message about a lack of space.
   public static final String ADVICE =
-      "the trash and versions of other users are kept for seven days; to free space, see skerry"
+      "what other users own, wrote or deleted is kept for seven days; to free space, see skerry"
           + " trash empty and skerry version purge -r";
 
   private static final long AGE_NANOS = Duration.ofDays(7).toNanos();

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.ActivityFilter;
 import io.skerry.proto.types.ShellCommand;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /// The path and the options that select changes.
 final class ActivityOptions {
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
           .withZone(ZoneId.systemDefault());
@@ -67,6 +69,9 @@ final class ActivityOptions {
     if (filter.since().isPresent()
         && filter.until().filter(it -> !it.isAfter(filter.since().get())).isPresent()) {
       throw CommandException.usage("--until must be later than --since");
+    }
+    if (filter.since().filter(it -> it.isAfter(Instant.now().plus(MAX_CLOCK_SKEW))).isPresent()) {
+      throw CommandException.usage("--since is in the future; it is now " + format(Instant.now()));
     }
     return filter;
   }

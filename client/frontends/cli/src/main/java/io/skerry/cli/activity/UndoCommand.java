@@ -83,6 +83,11 @@ public final class UndoCommand extends Subcommand {
   private void undo(Skerry skerry, RemotePath path, ActivityFilter filter) throws IOException {
     Undo undo = Undo.plan(skerry, Operands.resolveEntry(skerry.files(), path).path(), filter);
     ActivityOptions.warnOfGap(terminal(), undo.retainedSince());
+    if (undo.authors().isEmpty() && !(filter.user().isEmpty() && filter.device().isEmpty())) {
+      throw CommandException.of(
+          "no change matches; for the users and devices, see: "
+              + ShellCommand.of("skerry activity %s", path));
+    }
     undo.skipped().forEach(this::skip);
     Map<UndoStep.Action, Long> counts =
         undo.steps().collect(Collectors.groupingBy(UndoStep::action, Collectors.counting()));
@@ -179,7 +184,7 @@ public final class UndoCommand extends Subcommand {
       printLine("would " + describe(counts, "revert", "rename", "restore", "delete"));
     } else {
       printLine(describe(counts, "reverted", "renamed", "restored", "deleted"));
-      redo.ifPresent(it -> terminal().note("to reverse this, run: " + it));
+      redo.ifPresent(it -> terminal().note("to reverse these steps, run: " + it));
     }
   }
 

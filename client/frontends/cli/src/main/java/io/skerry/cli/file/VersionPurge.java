@@ -30,6 +30,8 @@ public final class VersionPurge extends VersionSubcommand {
         path
             + ((recursive ? versions.purgeTree(path) : versions.purge(path)) == 0
                 ? ": no earlier versions"
-                : ": history permanently deleted"));
+                : recursive
+                    ? ": permanently deleted the history that you may purge"
+                    : ": history permanently deleted"));
   }
 }

@@ -105,9 +105,15 @@ public final class Quantity {
 
   /// Like [#parseTime], and also accepts an age such as `12h`.
   public static Instant parseTimeOrAge(String text) {
-    return text.matches("[0-9].*[a-y]")
-        ? Instant.now().minus(parseDuration(text))
-        : parseTime(text);
+    if (text.matches("[0-9].*[a-y]")) {
+      return Instant.now().minus(parseDuration(text));
+    }
+    try {
+      return parseTime(text);
+    } catch (CommandException e) {
+      throw CommandException.usage(
+          "invalid time: \"" + text + "\" (examples: 2h, 2026-01-31, '2026-01-31 12:00')");
+    }
   }
 
   /// Formats a duration in the syntax of [#parseDuration].

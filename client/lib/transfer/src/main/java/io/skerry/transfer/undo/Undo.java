@@ -2,6 +2,7 @@ package io.skerry.transfer.undo;
 
 import io.skerry.client.ActivityEntry;
 import io.skerry.client.ActivityFilter;
+import io.skerry.client.ChangeAuthor;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
@@ -63,7 +64,8 @@ public final class Undo {
   ///
   /// @param filter selects the changes of an earlier undo only if it does not also select the
   ///   changes that those reversed
-  /// @throws SkerryException NOT_FOUND if the path does not exist and had no changes in the period
+  /// @throws SkerryException NOT_FOUND if the path does not exist and had no changes in the period;
+  ///   INVALID_ARGUMENT if the filter names several devices
   public static Undo plan(Skerry client, String path, ActivityFilter filter)
       throws SkerryException {
     ChangeLog log = client.files().extension(ChangeLog.class);
@@ -81,7 +83,26 @@ public final class Undo {
     if (!known) {
       throw SkerryException.of(ErrorCode.NOT_FOUND, path);
     }
-    return new Undo(client, path, planner.plan(), first.retainedSince());
+    UndoPlanner.Plan plan = planner.plan();
+    List<String> devices =
+        plan.authors().stream()
+            .flatMap(author -> author.device().stream().map(it -> it.id() + " of " + author.user()))
+            .distinct()
+            .sorted()
+            .toList();
+    if (!filter.device().isEmpty()
+        && plan.authors().stream()
+                .flatMap(it -> it.device().stream())
+                .map(ChangeAuthor.Device::id)
+                .distinct()
+                .count()
+            > 1) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT,
+          path,
+          "several devices have that name; give one ID: " + String.join(", ", devices));
+    }
+    return new Undo(client, path, plan, first.retainedSince());
   }
 
   /// Returns the position from which to continue, or 0 at the end.
@@ -99,6 +120,11 @@ public final class Undo {
   /// Returns the steps in the order of their execution.
   public Stream<UndoStep> steps() {
     return plan.steps().stream().map(Reversal::describe);
+  }
+
+  /// Returns who made the selected changes, including those that are already undone.
+  public Set<ChangeAuthor> authors() {
+    return plan.authors();
   }
 
   /// Returns what the plan leaves out. [#run] can find more.

@@ -1,6 +1,7 @@
 package io.skerry.transfer.undo;
 
 import io.skerry.client.ActivityEntry;
+import io.skerry.client.ChangeAuthor;
 import io.skerry.client.ChangeEvent.Kind;
 import io.skerry.client.spi.ChangeLog.Change;
 import io.skerry.proto.types.FileType;
@@ -8,10 +9,12 @@ import io.skerry.transfer.undo.SkippedChange.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Turns a sequence of changes into the steps that reverse the selected ones. Does no I/O, and
 /// keeps only the changes of inodes that have a selected one. Not thread-safe.
@@ -30,10 +33,11 @@ final class UndoPlanner {
   /// A created tree stays if somebody else has worked in it.
   private final Map<Long, Change> changedTrees = new HashMap<>();
 
+  private final Set<ChangeAuthor> authors = new HashSet<>();
   private final String top;
   private boolean departures;
 
-  record Plan(List<Reversal> steps, List<SkippedChange> skipped) {}
+  record Plan(List<Reversal> steps, List<SkippedChange> skipped, Set<ChangeAuthor> authors) {}
 
   /// @param path the requested file or tree
   UndoPlanner(String path) {
@@ -52,6 +56,9 @@ final class UndoPlanner {
     ActivityEntry entry = change.entry();
     boolean wanted =
         change.selected() && (change.inside() || !departedTrees.above(entry.path()).isEmpty());
+    if (wanted) {
+      authors.add(entry.author());
+    }
     if (change.kind() == Kind.ATTRIBUTES) {
       if (wanted && !inodes.containsKey(inode)) {
         skip(new SkippedChange(entry.path(), Reason.PERMISSIONS, ""));
@@ -94,7 +101,7 @@ final class UndoPlanner {
     names.sort(Comparator.comparingLong((Reversal it) -> it.last().sequence()).reversed());
     List<Reversal> steps = new ArrayList<>(withoutRepeatedExchanges(names));
     steps.addAll(contents);
-    return new Plan(steps, List.copyOf(skipped.values()));
+    return new Plan(steps, List.copyOf(skipped.values()), Set.copyOf(authors));
   }
 
   /// @param history newest first

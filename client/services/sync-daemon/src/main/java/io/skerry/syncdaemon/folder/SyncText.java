@@ -169,9 +169,11 @@ public final class SyncText {
                   ShellCommand.of(
                       "skerry sync resolve %s --keep local", folder.resolve(problem.path())));
       case DELETION ->
-          "%s: %s; run: %s (--restore gets the files back)"
+          "%s: %s; to get the files back, run: %s (without --restore if this was intended)"
               .formatted(
-                  paths, problem.message(), ShellCommand.of("skerry sync confirm %s", folder));
+                  paths,
+                  problem.message(),
+                  ShellCommand.of("skerry sync confirm --restore %s", folder));
       case EXPOSED ->
           "%s; to upload it, run: %s (skerry sync ignore keeps it private)"
               .formatted(describe(problem), ShellCommand.of("skerry sync confirm %s", folder));

@@ -60,8 +60,8 @@ enum AlertKind {
         switch (this) {
           case CONFLICT -> ShellCommand.of("skerry sync conflicts %s", folder);
           case DELETION ->
-              ShellCommand.of("skerry sync confirm %s", folder)
-                  + " (--restore gets the files back)";
+              ShellCommand.of("skerry sync confirm --restore %s", folder)
+                  + " (without --restore if this was intended)";
           case LOGIN -> "skerry login URL, or skerry join with a new token";
           case EXPOSED, FILE_ERROR -> ShellCommand.of("skerry sync log %s", name);
           case FAILED, OFFLINE -> ShellCommand.of("skerry sync status %s", name);

@@ -10,6 +10,7 @@ import io.skerry.proto.types.ShellCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.Set;
 final class UndoAdvice {
   private static final int PAGE_ENTRIES = 4_096;
   private static final int MAX_PAGES = 256;
+  private static final int MAX_CREDENTIALS = 3;
 
   /// A change that precedes the next one by more is unrelated.
   private static final Duration MAX_GAP = Duration.ofHours(1);
@@ -29,16 +31,30 @@ final class UndoAdvice {
   /// The files whose latest write may have followed their creation or truncation.
   private final Set<String> written = new HashSet<>();
 
+  /// The files that the credential has changed.
+  private final Set<String> covered = new HashSet<>();
+
   private Instant since;
 
   private UndoAdvice(Instant since) {
     this.since = since;
   }
 
-  /// See `Endpoint.undoCommand`.
+  /// See `Endpoint.undoCommand`. Joins one command for each credential.
   static Optional<String> command(FileActivity activity, String root, List<String> paths)
       throws SkerryException {
-    String first = paths.get(0);
+    Set<String> commands = new LinkedHashSet<>();
+    Set<String> remaining = new LinkedHashSet<>(paths);
+    for (int i = 0; i < MAX_CREDENTIALS && !remaining.isEmpty(); i++) {
+      next(activity, root, remaining).ifPresent(commands::add);
+    }
+    return Optional.of(String.join("; ", commands)).filter(it -> !it.isEmpty());
+  }
+
+  /// Returns the command for whoever changed the first path, and removes the paths that it covers.
+  private static Optional<String> next(FileActivity activity, String root, Set<String> paths)
+      throws SkerryException {
+    String first = paths.iterator().next();
     ActivityEntry last =
         activity.list(root + '/' + first, ActivityFilter.ALL, 0, 8).entries().stream()
             .filter(it -> it.action() != ActivityAction.PERMISSIONS)
@@ -46,6 +62,7 @@ final class UndoAdvice {
             .filter(it -> !it.undo() && it.path().endsWith('/' + first))
             .orElse(null);
     if (last == null) {
+      paths.remove(first);
       return Optional.empty();
     }
     // The root may have been reached through a symbolic link.
@@ -55,6 +72,7 @@ final class UndoAdvice {
     String user = last.author().user();
     Optional<String> device = last.author().device().map(ChangeAuthor.Device::id);
     search.read(activity, root, ActivityFilter.ALL.byUser(user).byDevice(device.orElse("")));
+    paths.removeIf(path -> path.equals(first) || search.covered.contains(prefix + path));
     List<ShellCommand> option =
         device.stream().map(id -> ShellCommand.of("--device %s", id)).toList();
     return Optional.of(
@@ -91,6 +109,10 @@ final class UndoAdvice {
     } else {
       boolean emptied = written.remove(entry.path()) && entry.size() == 0;
       related = entry.from().filter(unseen::remove).isPresent() || emptied;
+    }
+    if (related) {
+      covered.add(entry.path());
+      entry.from().ifPresent(covered::add);
     }
     if (related && entry.time().isBefore(since)) {
       since = entry.time();

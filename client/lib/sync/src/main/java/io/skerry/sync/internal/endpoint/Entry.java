@@ -154,6 +154,11 @@ public record Entry(
     return new Entry(type, id, stamp, size, attributes, detail, newDigest, "", foreign);
   }
 
+  /// Returns a copy with another ID.
+  public Entry withId(long newId) {
+    return new Entry(type, newId, stamp, size, attributes, detail, digest);
+  }
+
   /// Returns a copy with an access key and an owner.
   public Entry withAccess(String key, boolean isForeign) {
     return new Entry(type, id, stamp, size, attributes, detail, digest, key, isForeign);

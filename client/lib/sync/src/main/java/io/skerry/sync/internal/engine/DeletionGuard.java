@@ -60,13 +60,18 @@ final class DeletionGuard {
   }
 
   DeletionGuard(
-      PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds, AccessResolver access) {
+      PairContext pair,
+      PassTracker tracker,
+      Pass.Mode mode,
+      Holds holds,
+      AccessResolver access,
+      RepositoryWork repositories) {
     this.access = access;
     this.pair = pair;
     this.tracker = tracker;
     this.mode = mode;
     this.holds = holds;
-    repositories = new RepositoryWork(pair, mode != Pass.Mode.DRY_RUN);
+    this.repositories = repositories;
     held = new HashSet<>(holds.byPath().keySet());
   }
 
@@ -83,7 +88,6 @@ final class DeletionGuard {
   List<Step> filter(List<Step> steps, Map<String, RewriteGuard.Hold> rewrites) throws IOException {
     Predicate<Step> guarded = step -> isDestructive(step) || rewrites.containsKey(step.path());
     List<Step> destructive = steps.stream().filter(guarded).toList();
-    repositories.observe(steps);
     if (destructive.isEmpty()) {
       return steps;
     }
@@ -241,7 +245,7 @@ final class DeletionGuard {
       access.restores(step.item());
     }
     boolean copies =
-        step.kind() == Step.Kind.COPY
+        step.kind() != Step.Kind.DELETE
             && step.source().isFile()
             && pair.options().direction().modifies(emptied);
     Step.Kind back = step.expected().isAbsent() ? Step.Kind.DELETE : Step.Kind.COPY;

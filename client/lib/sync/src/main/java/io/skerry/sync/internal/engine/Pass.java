@@ -52,6 +52,7 @@ final class Pass {
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
   private final Holds holds;
+  private final RepositoryWork repositories;
   private final DeletionGuard guard;
   private final RewriteGuard rewrites;
   private final ExposureGuard exposure;
@@ -121,8 +122,9 @@ final class Pass {
     executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader, derivations, access);
     holds = new Holds(pair);
-    guard = new DeletionGuard(pair, tracker, mode, holds, access);
-    rewrites = new RewriteGuard(pair, tracker, holds, mode);
+    repositories = new RepositoryWork(pair, mode != Mode.DRY_RUN);
+    guard = new DeletionGuard(pair, tracker, mode, holds, access, repositories);
+    rewrites = new RewriteGuard(pair, tracker, holds, mode, repositories);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
     rebinder = new Rebinder(pair, tracker, reader, restrictions);
     rewritten = new RewrittenFiles(pair, tracker);
@@ -309,6 +311,7 @@ final class Pass {
   /// A rename that must be repeated as copies and deletions is not a mass deletion.
   private List<Step> guardDeletions(List<Step> planned, Map<Side, MoveGuard> moves)
       throws IOException {
+    repositories.observe(planned);
     Map<String, RewriteGuard.Hold> encrypted = rewrites.judge(planned);
     List<Step> moved = new ArrayList<>();
     List<Step> others = new ArrayList<>();

@@ -24,11 +24,14 @@ import java.util.stream.IntStream;
 /// in its directory.
 ///
 /// @param held the paths that await confirmation
-record RewriteFinder(PairContext pair, Set<String> held) {
+record RewriteFinder(PairContext pair, Set<String> held, RepositoryWork repositories) {
   /// Of more candidates, only a sample is read unless it contains ciphertext.
   private static final int MAX_UNSAMPLED = 64;
 
   private static final int SAMPLE_STRIDE = 8;
+
+  private static final Set<Step.Kind> OVERWRITES =
+      Set.of(Step.Kind.COPY, Step.Kind.CONFLICT, Step.Kind.MERGE);
 
   /// Bounds the plain files of one directory that are read because they have a suitable size.
   private static final int MAX_SKIPPED = 256;
@@ -59,7 +62,7 @@ record RewriteFinder(PairContext pair, Set<String> held) {
   List<Rewrite> find(List<Step> steps, Set<String> counted, boolean thorough) throws IOException {
     List<Rewrite> candidates = new ArrayList<>();
     for (Step step : steps) {
-      if (step.kind() == Step.Kind.COPY && hasData(step.expected()) && hasData(step.source())) {
+      if (OVERWRITES.contains(step.kind()) && hasData(step.expected()) && hasData(step.source())) {
         candidates.add(new Rewrite(step, Replacement.copiedBy(step), false));
       }
     }
@@ -107,8 +110,14 @@ record RewriteFinder(PairContext pair, Set<String> held) {
 
   private List<Rewrite> pairDeletions(List<Step> steps, Set<String> counted) throws IOException {
     Map<Directory, List<Step>> deletions = new LinkedHashMap<>();
-    for (Step step : steps) {
-      if (step.kind() == Step.Kind.DELETE && hasData(step.expected()) && step.source().isAbsent()) {
+    List<Step> deleting =
+        steps.stream()
+            .filter(it ->
+                it.kind() == Step.Kind.DELETE && hasData(it.expected()) && it.source().isAbsent())
+            .toList();
+    Set<String> routine = deleting.isEmpty() ? Set.of() : repositories.routine(deleting);
+    for (Step step : deleting) {
+      if (!routine.contains(step.path())) {
         deletions.computeIfAbsent(Directory.of(step), any -> new ArrayList<>()).add(step);
       }
     }

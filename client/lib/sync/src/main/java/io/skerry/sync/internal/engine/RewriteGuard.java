@@ -50,7 +50,12 @@ final class RewriteGuard {
   /// @param original the step whose decision applies; a new file follows the one that it replaces
   record Hold(Step original, String message) {}
 
-  RewriteGuard(PairContext pair, PassTracker tracker, Holds holds, Pass.Mode mode)
+  RewriteGuard(
+      PairContext pair,
+      PassTracker tracker,
+      Holds holds,
+      Pass.Mode mode,
+      RepositoryWork repositories)
       throws IOException {
     this.pair = pair;
     this.tracker = tracker;
@@ -70,7 +75,7 @@ final class RewriteGuard {
     if (messages.isEmpty()) {
       pair.sampler().clear();
     }
-    finder = new RewriteFinder(pair, messages.keySet());
+    finder = new RewriteFinder(pair, messages.keySet(), repositories);
   }
 
   /// See [RewriteFinder#encrypting].

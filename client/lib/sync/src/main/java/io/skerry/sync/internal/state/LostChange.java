@@ -1,5 +1,7 @@
 package io.skerry.sync.internal.state;
 
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.plan.Entries;
 import java.util.ArrayList;
@@ -25,7 +27,24 @@ public record LostChange(
   /// @param old whether it existed at or before the recovery point
   /// @param deleted whether it ended with a deletion or a rename
   /// @param endSeenFrom the former primary's sequence at the start of the pass that saw it end
-  public record Ancestor(Entries entries, boolean old, boolean deleted, long endSeenFrom) {}
+  public record Ancestor(Entries entries, boolean old, boolean deleted, long endSeenFrom) {
+    /// A download replaces the local file. If the cluster's was edited in place, repeating that
+    /// must be an edit too, which keeps its owner and links.
+    Ancestor continuedBy(Entries later) {
+      Entry local = entries.local();
+      return local.isFile()
+              && later.local().isFile()
+              && !deleted
+              && entries.remote().id() == later.remote().id()
+              && local.id() != later.local().id()
+          ? new Ancestor(
+              entries.with(Side.LOCAL, local.withId(later.local().id()).withoutStamp()),
+              old,
+              false,
+              endSeenFrom)
+          : this;
+    }
+  }
 
   public LostChange {
     ancestors = List.copyOf(ancestors);

@@ -355,7 +355,8 @@ public final class SyncState implements Closeable {
     for (Row row : rows("parent = ?", key(directory))) {
       Entries entries = row.entries().with(Side.REMOTE, row.entries().remote().unbound());
       write(new Row(row.path(), entries, 0, 0));
-      List<LostChange.Ancestor> versions = history.take(row.path());
+      List<LostChange.Ancestor> versions =
+          history.take(row.path()).stream().map(it -> it.continuedBy(row.entries())).toList();
       // An entry that is still unbound may be newer than the state to which a rollback returns.
       boolean doubtful = relocation.isRollback() && row.entries().remote().isUnbound();
       if (row.seenBy() > relocation.sequence() || doubtful) {

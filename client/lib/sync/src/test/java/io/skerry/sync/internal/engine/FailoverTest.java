@@ -2,6 +2,7 @@ package io.skerry.sync.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,6 +67,27 @@ class FailoverTest extends TwoClientFixture {
     assertEquals(List.of("e", "e/g", "e/large", "f"), List.copyOf(converge().keySet()));
     assertEquals("new", cluster.read("f"));
     assertEquals(6, traffic() - before);
+  }
+
+  /// The inode has the owner and the links.
+  @ParameterizedTest
+  @EnumSource
+  void aDownloadedEditIsRepeatedInPlaceAndAReplacementIsNot(Loss loss) throws IOException {
+    RecoveryPoint point = cluster.recoveryPoint();
+    cluster.write("f", "edited");
+    cluster.delete("d/g");
+    cluster.write("d/g", "another file");
+    Map<String, String> expected = converge();
+    loss.apply(cluster, point);
+    long edited = cluster.entry("f").id();
+    long replaced = cluster.entry("d/g").id();
+    desktop.local.placesLate = true;
+
+    desktop.sync();
+
+    assertEquals(edited, cluster.entry("f").id());
+    assertNotEquals(replaced, cluster.entry("d/g").id());
+    assertEquals(expected, converge());
   }
 
   @ParameterizedTest

@@ -149,6 +149,18 @@ class MassRewriteTest extends TwoClientFixture {
     assertEquals(original, converge());
   }
 
+  @Test
+  void aReceiverKeepsItsOwnEditOfAnEncryptedFile() throws IOException {
+    desktop.disk.write(path(0), "my own edit\n".repeat(30));
+    Map<String, String> edited = desktop.disk.contents();
+    encrypt(cluster, Attack.OVERWRITE);
+    assertHeld("remotely", desktop.trySync());
+    assertEquals(edited, desktop.disk.contents());
+
+    assertTrue(desktop.pair.restoreDeletions().isComplete());
+    assertEquals(edited, converge());
+  }
+
   @ParameterizedTest
   @EnumSource
   void smallPassesAddUpOnTheSender(Attack attack) throws IOException {

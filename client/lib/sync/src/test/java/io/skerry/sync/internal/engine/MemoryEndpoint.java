@@ -65,6 +65,10 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   private final Map<List<String>, Staged> staging = new HashMap<>();
   private final Random order = new Random(1);
   private long sequence;
+
+  /// Whether files arrive long after their last write, as downloads do.
+  boolean placesLate;
+
   private long serverRun;
   private String identity = "";
 
@@ -274,6 +278,11 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
   private Node putFile(String path, String content, Attributes wanted, Layout layout) {
     boolean newInode = tree.isDisk || (wanted.hasOwner() && wanted.metadata().owner().isEmpty());
     return tree.putFile(path, content, stored(path, wanted), layout, !newInode);
+  }
+
+  @Override
+  public boolean wasPlacedAfterWriting(String path) {
+    return placesLate;
   }
 
   @Override

@@ -237,6 +237,11 @@ final class PassInvariants {
         && !holders.isEmpty();
   }
 
+  private boolean wasMovedTo(String path) {
+    long id = localBefore.node(path).entry().id();
+    return id != 0 && base.values().stream().anyMatch(it -> it.local().id() == id);
+  }
+
   /// A file that derives from one with an ACL has it too, or is closed to others.
 
   void checkNoAclLost(Set<String> duplicates) {
@@ -250,7 +255,8 @@ final class PassInvariants {
                     .filter(it -> remoteBefore.hasAcl(it) && after.hasAcl(it))
                     .filter(key ->
                         remoteBefore.node(path).entry().isAbsent()
-                            && base(path, Side.REMOTE).isAbsent())
+                            && base(path, Side.REMOTE).isAbsent()
+                            && !wasMovedTo(path))
                     .isPresent()
                 : !duplicates.contains(line)
                     && earlier.stream()

@@ -297,6 +297,16 @@ final class Simulation implements AutoCloseable {
       client.disk.flush();
       onlyInCluster.removeAll(SimulatedUser.lines(client.disk, ""));
     }
+    // A device's outdated copy of content does not protect a file in which a user has repeated it.
+    cluster
+        .subtree("")
+        .forEach((path, node) ->
+            SimulatedUser.lines(node)
+                .filter(user.copied::contains)
+                .filter(line ->
+                    clients.stream()
+                        .noneMatch(it -> SimulatedUser.lines(it.disk, path).contains(line)))
+                .forEach(onlyInCluster::add));
     user.release(onlyInCluster);
   }
 
@@ -328,6 +338,9 @@ final class Simulation implements AutoCloseable {
     } catch (Crash e) {
       client.disk.trimFeed();
       client.restart(client.options);
+    }
+    if (Boolean.getBoolean("verbose")) {
+      trace.add(invariants.toString());
     }
     if (events == start) {
       check(invariants, client, reported);
@@ -446,6 +459,9 @@ final class Simulation implements AutoCloseable {
         invariants.collectDuplicates(duplicates);
         log(client, "ends " + syncAndConfirm(client, Scan.RETRY).problems());
         check(invariants, client, Set.of());
+        if (Boolean.getBoolean("verbose")) {
+          trace.add(invariants.toString());
+        }
         checkWriterUntouched();
         for (Conflict conflict : client.pair.conflicts()) {
           assertTrue(concurrent, "conflict without concurrent edits");

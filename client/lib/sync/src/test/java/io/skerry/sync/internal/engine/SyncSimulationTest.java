@@ -5,7 +5,8 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs `-Dhistories=N` [Simulation]s with consecutive seeds, starting at `-Dseed`.
+/// Runs `-Dhistories=N` [Simulation]s with consecutive seeds, starting at `-Dseed`. With
+/// `-Dverbose=true`, the trace of a failure shows the trees around each pass.
 class SyncSimulationTest {
   @ParameterizedTest
   @CsvSource({

@@ -77,6 +77,21 @@ class RepositorySyncTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCheckoutThatSwapsTextForRandomFilesIsNoRewrite(boolean here) throws Exception {
+    TestFolder folder = here ? local : remote;
+    folder.shell(
+        GIT
+            + "git init -q -b main --template=; for i in $(seq 25); do seq $i 500 >s$i.c; done;"
+            + " git add s*; git commit -qm 1; git checkout -qb other; git rm -q s*;"
+            + " for i in $(seq 25); do head -c 2000 /dev/urandom >b$i.bin; done;"
+            + " git add b*; git commit -qm 2; git checkout -q main");
+    sync();
+    folder.shell(GIT + "git checkout -q other");
+    assertEquals(List.of(), sync());
+  }
+
   @Test
   void aCheckoutMayArriveInEitherOrder() throws Exception {
     remote.shell(GIT + HISTORY);
