@@ -155,6 +155,9 @@ final class ConflictResolver {
     } else if (!existing.isPresent()) {
       pair.apply(side, step.path(), loser, new Operation.Duplicate(copy));
     }
+    if (inPlace && side == Side.REMOTE) {
+      tracker.remoteCopies().put(step.path(), copy);
+    }
     Conflict conflict = new Conflict(step.path(), Optional.of(copy), side == Side.LOCAL);
     decision(step.item())
         .ifPresentOrElse(

@@ -156,7 +156,8 @@ final class Derivations {
           && restrictions.covers(old.path())) {
         boolean remains = old.on(Side.LOCAL).isFile();
         for (Item item : successors(old, destinations, written)) {
-          if (!item.path().equals(old.path()) && !(remains && item.hasBase())) {
+          if (!item.path().equals(old.path())
+              && !(remains && item.hasBase() && !hasMoved(item, old))) {
             inherit(old.path(), item, remains);
           }
         }
@@ -166,6 +167,11 @@ final class Derivations {
         pair.parallel().map(List.copyOf(tree.all()), pair.threads(Side.LOCAL), this::followCopy);
     restrictions.store();
     return new ItemTree(items);
+  }
+
+  /// Returns whether the former file of one path is now at another.
+  private static boolean hasMoved(Item from, Item to) {
+    return from.base().local().id() != 0 && from.base().local().id() == to.on(Side.LOCAL).id();
   }
 
   /// If a file has vanished whose mode did not show its restriction, any new file in its directory

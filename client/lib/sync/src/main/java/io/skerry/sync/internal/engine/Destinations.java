@@ -38,6 +38,7 @@ final class Destinations {
   private final List<Item> unreadable = new ArrayList<>();
   private final List<Item> newInodes = new ArrayList<>();
   private final Map<Long, Item> byInode = new HashMap<>();
+  private final Map<Long, Item> byTime = new HashMap<>();
   private final Map<String, Item> byName = new HashMap<>();
   private final Map<String, Item> byLinkTarget = new HashMap<>();
   private final Map<Long, List<Item>> bySize = new HashMap<>();
@@ -71,6 +72,7 @@ final class Destinations {
       if (entry.type() == Entry.Type.LINK) {
         byLinkTarget.putIfAbsent(entry.detail(), item);
       } else if (entry.size() > 0) {
+        byTime.putIfAbsent(entry.attributes().mtime(), item);
         bySize.computeIfAbsent(entry.size(), size -> new ArrayList<>()).add(item);
       }
     }
@@ -85,6 +87,15 @@ final class Destinations {
     Entry agreed = from.base().on(side);
     return Optional.ofNullable(byInode.get(agreed.id()))
         .filter(to -> agreed.id() != 0 && to.on(side).type() == agreed.type());
+  }
+
+  /// Returns a file with the size and time of a base that a failover has left without an inode.
+  Optional<Item> resembling(Item from) {
+    Entry agreed = from.base().on(side);
+    return agreed.isUnbound() && !agreed.hasCoarseTime()
+        ? Optional.ofNullable(byTime.get(agreed.attributes().mtime()))
+            .filter(it -> it.on(side).resembles(agreed))
+        : Optional.empty();
   }
 
   /// Returns a file that has the content of an item's base, or has its size and is unreadable.

@@ -72,6 +72,12 @@ final class FileCopier {
     return step.source().size() <= (step.expected().isFile() ? SMALL_BYTES : SMALL_NEW_BYTES);
   }
 
+  /// Returns the conflict copy of what a step overwrites in the cluster.
+  private Optional<String> keptAs(Step step) {
+    return Optional.ofNullable(tracker.remoteCopies().get(step.path()))
+        .filter(copy -> step.target() == Side.REMOTE);
+  }
+
   private static boolean needsHoles(Entry entry, Layout layout) {
     return entry.size() > SMALL_BYTES
         && layout.segments().stream().anyMatch(it -> it.object().equals(Layout.ZEROS));
@@ -95,7 +101,10 @@ final class FileCopier {
             bytes != null ? Chunker.split(bytes) : reader.hash(side, step.path(), entry).layout();
       }
       Optional<Basis> duplicate = findDuplicate(step, layout);
-      if (!small || duplicate.isPresent() || needsHoles(entry, layout)) {
+      if (!small
+          || duplicate.isPresent()
+          || needsHoles(entry, layout)
+          || keptAs(step).isPresent()) {
         copy(step, source, layout, duplicate.isPresent() ? duplicate.get() : previousVersion(step));
         return Optional.empty();
       }
@@ -232,7 +241,18 @@ final class FileCopier {
   private void copy(Step step, Source source, String tag, Transfer transfer) throws IOException {
     Side side = step.target().other();
     Endpoint target = pair.on(step.target());
-    try (Sink sink = target.create(step.path(), step.expected(), access.attributes(step), tag)) {
+    Optional<String> kept = keptAs(step);
+    try (Sink sink =
+        target.create(
+            step.path(),
+            step.expected(),
+            access.attributes(step),
+            tag + kept.map(it -> "-" + it.hashCode()).orElse(""))) {
+      // A rollback that takes the conflict copy away from now on also takes the staged file.
+      if (kept.isPresent() && !target.stat(kept.get()).isPresent()) {
+        tracker.remoteCopies().remove(step.path());
+        throw new StaleEntryException(step.path());
+      }
       tracker.advance(0, sink.position());
       Layout layout = transfer.appendTo(sink);
       Digest digest = step.source().digest();

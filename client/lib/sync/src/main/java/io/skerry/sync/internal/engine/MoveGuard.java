@@ -153,7 +153,10 @@ final class MoveGuard {
     Map<Step, List<Item>> waiting = new LinkedHashMap<>();
     for (Step step : copies) {
       Set<Item> found = known(step.item());
-      destinations.withInode(step.item()).ifPresent(found::add);
+      destinations
+          .withInode(step.item())
+          .or(() -> destinations.resembling(step.item()))
+          .ifPresent(found::add);
       found.addAll(missing.similarTo(step.item()));
       found.removeIf(other -> other.path().equals(step.path()));
       waiting.put(step, List.copyOf(found));

@@ -35,6 +35,7 @@ final class PassTracker {
   private final Set<String> earlierProblems;
   private final Set<String> denied = ConcurrentHashMap.newKeySet();
   private final Set<Applied> applied = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> remoteCopies = new ConcurrentHashMap<>();
   private final Set<String> followUp = new HashSet<>();
   private final Counts uploaded = new Counts();
   private final Counts downloaded = new Counts();
@@ -273,6 +274,11 @@ final class PassTracker {
 
   private Counts counts(Side target) {
     return target == Side.LOCAL ? downloaded : uploaded;
+  }
+
+  /// Returns the conflict copies that this pass has made on the remote side, by original.
+  Map<String, String> remoteCopies() {
+    return remoteCopies;
   }
 
   int appliedCount() {

@@ -30,14 +30,16 @@ public final class Modes {
     if (((own | before | after) & Attributes.ACL) == 0) {
       boolean agreed = ((own ^ before) & SHARED) == 0;
       boolean fromUmask = (own & Attributes.FROM_UMASK) != 0;
+      int changed = (before ^ after) & OWNER;
       boolean sameReaders = ((before ^ after) & (source.isFile() ? 066 : SHARED)) == 0;
       if ((before & after & Attributes.FROM_UMASK) != 0
           || (sameReaders && (!agreed || fromUmask))) {
         int kept = source.isFile() ? withExecutable(own, isExecutable(after)) : own;
-        int changed = (before ^ after) & OWNER;
         return (kept & ~changed) | (after & changed);
       }
-      return after & (agreed || fromUmask ? 0777 : (own | OWNER) & 0777);
+      return agreed || fromUmask
+          ? after & 0777
+          : (after & own & SHARED) | (own & OWNER & ~changed) | (after & changed);
     }
     int mode = own & ~(before & ~after & SHARED);
     return source.isFile() && isExecutable(before) != isExecutable(after)

@@ -161,7 +161,10 @@ public final class Permissions {
       }
     } else if (facts.model().isPresent()) {
       Model model = facts.model().get();
-      mode = Modes.changed(model.remote().mode(), model.localMode(), local);
+      mode =
+          (model.remote().mode() & (FROM_UMASK | ACL)) == FROM_UMASK && local.attributes().hasMode()
+              ? facts.plainMode() // Nobody chose the model's mode.
+              : Modes.changed(model.remote().mode(), model.localMode(), local);
       if (isPrivate(model.remote().mode())
           || (isOwnerOnly(local.attributes().mode())
               && !isOwnerOnly(model.localMode())

@@ -465,6 +465,7 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     private final Attributes attributes;
     private final List<String> key;
     private final Staged staged;
+    private final long stagedIn = tree.serverRun;
 
     MemorySink(String path, Entry expected, Attributes attributes, String tag) {
       this.path = path;
@@ -534,6 +535,9 @@ final class MemoryEndpoint implements Endpoint, Relocatable {
     @Override
     public Outcome.Applied commit() throws IOException {
       enter("commit", path);
+      if (stagedIn != tree.serverRun) {
+        throw new StaleEntryException(path); // A rollback has taken the staged file.
+      }
       checkCondition(path, expected);
       checkReplaceable(path, expected);
       staging.remove(key);

@@ -83,10 +83,11 @@ final class Simulation implements AutoCloseable {
   private final Map<MemoryEndpoint, Refusal> refusals = new HashMap<>();
   private final Set<String> duplicates = new HashSet<>();
 
-  /// The paths whose inode the writer has replaced in this epoch.
+  /// The names whose inode the writer has replaced in this epoch, before or after it moved their
+  /// directory.
   private final Set<String> replaced = new HashSet<>();
 
-  /// Each path with the modes that it has had in this epoch.
+  /// Each name with the modes that it has had in this epoch.
   private final Set<String> formerModes = new HashSet<>();
 
   /// Counts the edits and passes, to recognize a pass that ran alone.
@@ -193,11 +194,11 @@ final class Simulation implements AutoCloseable {
     before.forEach((path, node) -> {
       Entry now = tree(name).entry(path);
       if (node.entry().id() != now.id() || node.entry().type() != now.type()) {
-        replaced.add(path);
+        replaced.add(TreePath.name(path));
       }
       int mode = node.entry().attributes().mode();
-      formerModes.add(path + " " + Modes.withExecutable(mode, true));
-      formerModes.add(path + " " + Modes.withExecutable(mode, false));
+      formerModes.add(TreePath.name(path) + " " + Modes.withExecutable(mode, true));
+      formerModes.add(TreePath.name(path) + " " + Modes.withExecutable(mode, false));
     });
     ownedLines.addAll(ownedLines(tree(name)));
     rememberWriter();
@@ -489,7 +490,8 @@ final class Simulation implements AutoCloseable {
           now == mode
               || (tree.isDisk
                   && (now == (mode & 0700)
-                      || (replaced.contains(path) && formerModes.contains(path + " " + now)))),
+                      || (replaced.contains(TreePath.name(path))
+                          && formerModes.contains(TreePath.name(path) + " " + now)))),
           () ->
               "the only edited tree was modified: %s has mode %o, not %o"
                   .formatted(path, now, mode));
