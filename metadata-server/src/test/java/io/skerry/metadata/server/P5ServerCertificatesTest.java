@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P5: an administrator can revoke every server certificate, regardless of how its holder behaves.
 @Tag("e2e")
+@Tag("long")
 final class P5ServerCertificatesTest {
   @TempDir static Path directory;
 

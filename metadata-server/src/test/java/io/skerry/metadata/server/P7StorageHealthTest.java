@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P7: tests the health derived from the heartbeats of two storage nodes, with one replica per
 /// chunk.
 @Tag("e2e")
+@Tag("long")
 final class P7StorageHealthTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -60,6 +60,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Fuzzes the streaming RPCs (delegations and multiplexed calls), as [RandomCallsTest] does the
 /// unary ones. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
 @Tag("e2e")
+@Tag("long")
 @Isolated("measures the memory of the process")
 final class RandomStreamsTest {
   private static final int STREAMS = Integer.getInteger("calls", 300);

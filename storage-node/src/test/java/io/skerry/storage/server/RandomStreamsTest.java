@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// error, leave no temporary files and leave the node usable. `-Dseed=` reproduces a run, and
 /// `-Dcalls=` sets its length.
 @Tag("e2e")
+@Tag("long")
 final class RandomStreamsTest {
   private static final int CALLS = Integer.getInteger("calls", 400);
   private static final long SEED = Long.getLong("seed", new Random().nextLong());

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the node in a separate process with a small heap and terminates it with signals.
 @Tag("e2e")
+@Tag("long")
 final class SigkillDurabilityTest {
   private static final int BLOCK = 64 * 1024;
   private static final int[] LENGTHS = {100, 70_000, 240_000, 500_000, 3_000_000};

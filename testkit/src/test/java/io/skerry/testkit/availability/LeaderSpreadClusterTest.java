@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A restarted metadata server leads a data group again, and no write fails meanwhile.
 @Tag("e2e")
+@Tag("long")
 @Order(2)
 class LeaderSpreadClusterTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -30,6 +30,7 @@ import org.openqa.selenium.Keys;
 
 /// Two colleagues with only a browser and company accounts, on a new server with default settings.
 @Tag("e2e")
+@Tag("long")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith(SharedBrowser.class)
 @ResourceLock(SharedBrowser.LOCK)

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// curl performs the transfers, with the profiles that the commands print. The check `s3` runs the
 /// whole guide with the real clients.
 @Tag("e2e")
+@Tag("long")
 @Requires(Requires.Feature.CURL)
 @Order(3)
 class S3GuideTest {

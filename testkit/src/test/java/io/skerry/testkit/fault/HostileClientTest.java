@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Servers with small heaps survive a hostile user and keep serving others (ADR 0014).
 @Tag("e2e")
+@Tag("long")
 final class HostileClientTest {
   private static final int CONNECTIONS = 6;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("e2e")
+@Tag("long")
 class DivergenceRescueTest extends TwoNamespaces {
   private DivergenceRescue.Result rescue(String common) throws IOException {
     return DivergenceRescue.run(first, common, "last", second, "old");

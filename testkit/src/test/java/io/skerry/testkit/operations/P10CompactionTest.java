@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P10: workers compact files fragmented by random writes, and the space is reclaimed. Compaction
 /// is invisible to concurrent readers and writers (P3).
 @Tag("e2e")
+@Tag("long")
 class P10CompactionTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int LEASE_MILLIS = 15_000;

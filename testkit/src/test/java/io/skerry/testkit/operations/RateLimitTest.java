@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A namespace's rate limits hold for all clients together, which slow down instead of failing.
 /// Only minimum durations are asserted, so a slow machine cannot fail the tests.
 @Tag("e2e")
+@Tag("long")
 @Order(2)
 final class RateLimitTest {
   private static final int MIB = 1 << 20;

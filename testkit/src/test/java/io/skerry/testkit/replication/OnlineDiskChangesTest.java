@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The disks of a running node follow its configuration file, and what no longer fits on them moves
 /// to other nodes. The check `storage-nodes` covers more cases, under load.
 @Tag("e2e")
+@Tag("long")
 @Order(2)
 class OnlineDiskChangesTest {
   private static final int FILES = 60;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P6: replicated and erasure-coded data moves to an external store and back, and loses its
 /// replicas only while the store has an intact copy.
 @Tag("e2e")
+@Tag("long")
 class P6TieringTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> NODES = List.of("s1", "s2", "s3");

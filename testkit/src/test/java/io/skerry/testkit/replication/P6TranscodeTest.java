@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P6: data is transcoded to another erasure scheme and back to replicas while servers crash,
 /// without affecting readers. The cluster can then shrink.
 @Tag("e2e")
+@Tag("long")
 class P6TranscodeTest {
   /// Allows for one failed encoding task, which is retried after two minutes.
   private static final Duration TIMEOUT = Duration.ofMinutes(4);

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P4: after a re-encryption, leaked file keys protect no current data, and the report names
 /// everything that still uses them.
 @Tag("e2e")
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class P4ReencryptionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -73,6 +73,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P5: after a CA rotation, nothing that the previous CA signed gives access.
 @Tag("e2e")
+@Tag("long")
 class P5CaRotationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration HOUR = Duration.ofHours(1);

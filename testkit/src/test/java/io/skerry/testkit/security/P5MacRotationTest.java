@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P5: everything derived from a retired MAC secret is refused, and open files are unaffected.
 @Tag("e2e")
+@Tag("long")
 class P5MacRotationTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HOUR = Duration.ofHours(1);

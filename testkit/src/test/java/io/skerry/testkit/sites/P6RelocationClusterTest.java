@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P6 while a namespace with default settings changes its replicas and sites, although it shares
 /// its placement groups with `/demo`. Nodes s1, s3 and s5 are at site a; s2 and s4 are at b.
 @Tag("e2e")
+@Tag("long")
 @Order(2)
 class P6RelocationClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A client at a different site from all storage nodes sends its data once, and one node forwards
 /// it to the others.
 @Tag("e2e")
+@Tag("long")
 class RelayedWritesTest {
   private static final int CHUNK = 16 << 20;
   private static final int LENGTH = 5 * CHUNK + 77;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// site, and move when the constraint changes. Empty stripes are removed. Nodes s1 to s4 are at
 /// sites a to d.
 @Tag("e2e")
+@Tag("long")
 class SiteConstrainedErasureCodingTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ErasureScheme SCHEME = new ErasureScheme(2, 1);
