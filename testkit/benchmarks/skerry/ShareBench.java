@@ -19,8 +19,8 @@ import java.util.function.Function;
 
 /// The load of the benchmark `shares`. Alice owns `/bench`, in which bob has no role.
 ///
-/// Arguments: `prepare|share|tree|measure COUNT`, then `NAME IDENTITIES_DIR SERVER` for each
-/// cluster. For `measure`, the count is that of the rounds.
+/// Arguments: `prepare|directories|share|tree|measure COUNT`, then `NAME IDENTITIES_DIR SERVER` for
+/// each cluster. For `measure`, the count is that of the rounds.
 @SuppressWarnings("DefaultPackage") // launched from source
 final class ShareBench {
   private static final String SHARE = "/bench/projects/team";
@@ -50,6 +50,7 @@ final class ShareBench {
       for (Skerry skerry : clusters.values()) {
         switch (arguments[0]) {
           case "prepare" -> prepare(skerry.files());
+          case "directories" -> inParallel(count, n -> createOther(skerry.files(), n));
           case "share" -> share(skerry.files(), count);
           case "tree" -> tree(skerry.files(), count);
           default -> {}
@@ -110,14 +111,16 @@ final class ShareBench {
     return Arrays.stream(counts).sum();
   }
 
+  private static String createOther(FileSystem files, int number) throws IOException {
+    String directory = "/bench/others/" + number / CLONED + "/" + number;
+    files.createDirectories(directory, 0755);
+    return directory;
+  }
+
   private static void share(FileSystem files, int count) throws Exception {
     inParallel(
         count,
-        i -> {
-          String directory = "/bench/others/" + i / CLONED + "/" + i;
-          files.createDirectories(directory, 0755);
-          files.shares().add(directory, "user:bob", NamespaceRole.WRITER, _ -> {});
-        });
+        i -> files.shares().add(createOther(files, i), "user:bob", NamespaceRole.WRITER, _ -> {}));
     time("list all shares", _ -> files.shares().list("/bench"));
   }
 

@@ -15,7 +15,6 @@ import io.skerry.sync.internal.endpoint.Sources;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.plan.Delta;
 import io.skerry.sync.internal.plan.Move;
-import io.skerry.sync.internal.plan.MovePlanner;
 import io.skerry.sync.internal.plan.Step;
 import io.skerry.sync.internal.state.AgreedContent;
 import java.io.IOException;
@@ -127,11 +126,7 @@ final class FileCopier {
   /// removed before a file can take its place, so this is the only way to learn that the file will
   /// fit.
   void checkStorable(Step step) throws IOException {
-    String scratch =
-        MovePlanner.aside(
-                new Move(step.target(), step.item(), step.item()), pair.options().localName())
-            .to()
-            .path();
+    String scratch = pair.aside(new Move(step.target(), step.item(), step.item())).to().path();
     try (Source source = pair.on(step.target().other()).open(step.path(), step.source());
         Sink sink = pair.on(step.target()).create(scratch, Entry.ABSENT, step.attributes(), "")) {
       reader.stream(

@@ -8,7 +8,6 @@ import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.ItemTree;
 import io.skerry.sync.internal.plan.Move;
-import io.skerry.sync.internal.plan.MovePlanner;
 import io.skerry.sync.internal.plan.Step;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
@@ -272,24 +271,24 @@ final class MoveGuard {
 
   /// Returns renames of held entries that occupy the name which their own content needs, as after a
   /// swap or a move of a file into a directory of the same name.
-  List<Move> obstructions() {
+  List<Move> obstructions() throws IOException {
     Map<String, Step> folded = new HashMap<>();
     if (!held.isEmpty()) {
       deletions.forEach((path, step) -> folded.put(fold(path), step));
     }
     Map<String, Move> ways = new TreeMap<>();
     Map<String, Set<String>> waitsFor = new HashMap<>();
-    held.forEach((path, items) -> {
-      for (Item item : items) {
+    for (Map.Entry<String, List<Item>> waiting : held.entrySet()) {
+      for (Item item : waiting.getValue()) {
         obstruction(item, folded)
             .ifPresent(move -> {
               ways.put(move.from().path(), move);
-              for (String at = path; !at.isEmpty(); at = TreePath.parent(at)) {
+              for (String at = waiting.getKey(); !at.isEmpty(); at = TreePath.parent(at)) {
                 waitsFor.computeIfAbsent(at, key -> new HashSet<>()).add(move.from().path());
               }
             });
       }
-    });
+    }
     List<Move> moves = new ArrayList<>();
     ways.forEach((path, move) -> {
       if (isCyclic(path, waitsFor)) {
@@ -301,13 +300,13 @@ final class MoveGuard {
   }
 
   /// Returns the rename that would make room for a destination.
-  private Optional<Move> obstruction(Item destination, Map<String, Step> folded) {
+  private Optional<Move> obstruction(Item destination, Map<String, Step> folded)
+      throws IOException {
     for (String at = destination.path(); !at.isEmpty(); at = TreePath.parent(at)) {
       Item item = changed.get(at);
       Step respelled = folded.get(fold(at));
       if (item != null && (deletions.containsKey(at) || held.containsKey(at))) {
-        return Optional.of(
-            MovePlanner.aside(new Move(target, item, item), pair.options().localName()));
+        return Optional.of(pair.aside(new Move(target, item, item)));
       } else if (item != null
           && respelled != null
           && TreePath.parent(respelled.path()).equals(TreePath.parent(at))

@@ -7,6 +7,8 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.MovePlanner;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
@@ -82,6 +84,15 @@ record PairContext(
   /// Returns a pair that neither checks nor stores positions.
   PairContext withoutGuards() {
     return new PairContext(local, remote, state, options, parallel, openFiles, sampler, List.of());
+  }
+
+  /// Returns a rename to a temporary name. A restore can bring back one that was used before.
+  Move aside(Move move) throws IOException {
+    Move aside = MovePlanner.aside(move, options.localName());
+    for (int attempt = 1; state.base(aside.to().path()).local().isPresent(); attempt++) {
+      aside = MovePlanner.aside(move, options.localName() + attempt);
+    }
+    return aside;
   }
 
   void flush() throws IOException {

@@ -469,7 +469,7 @@ final class Pass {
   private List<Move> breakCycles(ItemTree tree) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
-      Move aside = MovePlanner.aside(cycle.get(0), pair.options().localName());
+      Move aside = pair.aside(cycle.get(0));
       if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
           && !exposure.selection().excludes(aside.to().path(), aside.from().on(aside.target()))
           && confirmed(cycle).size() == cycle.size()) {

@@ -78,6 +78,7 @@ class SyncSimulationTest {
     "2300149, SINGLE_WRITER, false",
     "3000314, SINGLE_WRITER, false",
     "3000023, RESTORE, false",
+    "20000063, RESTORE, false",
     "10003243, CONCURRENT, false",
     "10002150, SINGLE_WRITER, false",
     "10003112, SINGLE_WRITER, false",
