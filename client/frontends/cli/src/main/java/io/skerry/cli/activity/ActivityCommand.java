@@ -69,6 +69,9 @@ public final class ActivityCommand extends Subcommand {
     String path = Operands.resolveEntry(files, operand).path();
     FileActivity.Page page = files.activity().list(path, filter, 0, summary ? 1 : limit);
     List<ActivityEntry> changes = summary ? List.of() : page.entries();
+    if (!json) {
+      printChanges(changes); // Counting a long period takes longer.
+    }
     List<ActivityTotals> totals = files.activity().summarize(path, filter);
     if (json) {
       terminal().json(new Report(changes, totals, page.retainedSince()));
@@ -76,7 +79,6 @@ public final class ActivityCommand extends Subcommand {
     } else if (totals.isEmpty()) {
       terminal().note("no matching changes");
     } else {
-      printChanges(changes);
       printTotals(totals);
     }
     ActivityOptions.warnOfGap(
