@@ -163,7 +163,7 @@ class UndoTest {
     undo(bob, edit);
 
     assertEquals("without the secret", team.tree().get("a"));
-    assertTrue(skipped.get("a").startsWith("refused"), skipped.toString());
+    assertTrue(skipped.getOrDefault("a", "").startsWith("refused"), skipped.toString());
   }
 
   @Test

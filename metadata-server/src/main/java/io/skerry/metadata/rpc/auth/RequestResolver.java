@@ -163,16 +163,16 @@ public final class RequestResolver {
     if (PeerCertificate.CURRENT.get().isLink()) {
       return visitor(snapshot().withHomes(authenticated, user.uid()));
     }
-    if (identity.role() == Role.MIRROR && Impersonation.CLAIM.get() != null) {
-      // A mirror keeps its rights, and only names the user whose change it repeats.
-      return snapshot()
-          .withHomes(authenticated, user.uid())
-          .withNames(names)
-          .withWithdrawals(withdrawn)
-          .withAuthor(new Author(names.user(Impersonation.CLAIM.get().uid()), Optional.empty()));
-    }
+    return attributed(authenticated, user);
+  }
+
+  /// Applies impersonation. A mirror keeps its rights, and only names the user whose change it
+  /// repeats.
+  private Caller attributed(Caller authenticated, User user) {
+    Optional<Impersonation> claimed = Optional.ofNullable(Impersonation.CLAIM.get());
     Caller effective =
-        Optional.ofNullable(Impersonation.CLAIM.get())
+        claimed
+            .filter(_ -> !authenticated.isMirror())
             .map(claim ->
                 ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
             .orElseGet(() -> snapshot().withHomes(authenticated, user.uid()));
@@ -180,7 +180,11 @@ public final class RequestResolver {
     return effective
         .withNames(names)
         .withWithdrawals(withdrawn)
-        .withAuthor(new Author(author, credential().map(this::device)));
+        .withAuthor(
+            claimed
+                .filter(_ -> authenticated.isMirror())
+                .map(it -> new Author(names.user(it.uid()), Optional.empty()))
+                .orElseGet(() -> new Author(author, credential().map(this::device))));
   }
 
   /// The rows of access tokens are not in memory, so only their IDs are recorded.
