@@ -51,7 +51,7 @@ final class UndoAdvice {
     return Optional.of(String.join("; ", commands)).filter(it -> !it.isEmpty());
   }
 
-  /// Returns the command for whoever changed the first path, and removes the paths that it covers.
+  /// Returns the command for the author of the first path, and removes the paths that it covers.
   private static Optional<String> next(FileActivity activity, String root, Set<String> paths)
       throws SkerryException {
     String first = paths.iterator().next();
