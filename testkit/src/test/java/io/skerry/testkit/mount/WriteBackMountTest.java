@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -180,8 +182,13 @@ class WriteBackMountTest extends MountFixture {
             os.kill(%d, 9)
             """
                 .formatted(mount.pid())));
-    // Waits for the lease of the dead mount.
-    List<FileStatus> saved = files().list(remote + "/new").toList();
+    // Waits for the lease of the dead mount, which starts again if the group's leader changes.
+    ClientConfig patient =
+        cluster.orElseThrow().config("alice", "a").withCallTimeout(Duration.ofMinutes(3));
+    List<FileStatus> saved;
+    try (Skerry client = Skerry.connect(patient)) {
+      saved = client.files().list(remote + "/new").toList();
+    }
     assertTrue(saved.size() >= 50, saved.size() + " files");
     for (int i = 0; i < saved.size(); i++) {
       FileStatus file = saved.get(i);

@@ -134,7 +134,9 @@ final class DeletionGuard {
 
   /// Returns the paths of the steps that need a decision.
   private Set<String> stopped(List<Step> destructive) throws IOException {
-    Set<String> routine = repositories.routine(destructive);
+    Set<String> exempt = new HashSet<>(repositories.routine(destructive));
+    // What waits for a move has been allowed or confirmed already.
+    exempt.addAll(pair.state().properties(MoveGuard.HELD).keySet());
     Map<String, String> stored = pair.state().properties(GROUP);
     String underWay = stored.get(UNDER_WAY);
     if (destructive.stream().noneMatch(step -> held.contains(step.path()))) {
@@ -145,13 +147,13 @@ final class DeletionGuard {
     long total = pair.state().fileCount();
     for (Step step : destructive) {
       boolean counts =
-          !routine.contains(step.path())
+          !exempt.contains(step.path())
               && !held.contains(step.path())
               && !CopiedRoot.isMissing(step)
               && (underWay == null || !TreePath.isWithin(step.path(), underWay));
       if (counts) {
         fresh.add(step);
-      } else if (!routine.contains(step.path())) {
+      } else if (!exempt.contains(step.path())) {
         stopped.add(step.path());
       }
       // The file count of the base leaves out the metadata of repositories.

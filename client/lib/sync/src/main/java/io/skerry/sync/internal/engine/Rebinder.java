@@ -224,7 +224,9 @@ final class Rebinder {
     Entries held = change.held();
     Optional<Entries> known = knownVersion(change, found);
     if (!base.remote().isUnbound() && (base.remote().isPresent() || held.remote().isPresent())) {
-      return rebase(held, base, found, known);
+      // Once a device has applied or superseded the held version, an older one is a later return.
+      boolean ended = log.contains(change);
+      return rebase(held, base, found, known.filter(it -> !ended || it.equals(held)));
     }
     if (known.equals(Optional.of(held))) {
       if (!found.isFile() || found.attributes().mtime() >= held.remote().attributes().mtime()) {

@@ -191,6 +191,7 @@ final class Simulation implements AutoCloseable {
     tree(name).user = sites ? pick(List.of("alice", "bob")) : "";
     Map<String, Node> before = tree(name).subtree("");
     trace.add("user " + tree(name).user + " of " + name + ": " + user.edit(tree(name)));
+    followRenames(before, tree(name));
     before.forEach((path, node) -> {
       Entry now = tree(name).entry(path);
       if (node.entry().id() != now.id() || node.entry().type() != now.type()) {
@@ -202,6 +203,24 @@ final class Simulation implements AutoCloseable {
     });
     ownedLines.addAll(ownedLines(tree(name)));
     rememberWriter();
+  }
+
+  /// A saved file that is renamed may still take the mode of the file that it has replaced.
+  private void followRenames(Map<String, Node> before, MemoryTree tree) {
+    Map<Long, String> names = new HashMap<>();
+    before.forEach((path, node) -> names.put(node.entry().id(), TreePath.name(path)));
+    tree.subtree("")
+        .forEach((path, node) -> {
+          String former = names.getOrDefault(node.entry().id(), "");
+          if (replaced.contains(former)) {
+            replaced.add(TreePath.name(path));
+            formerModes.addAll(
+                formerModes.stream()
+                    .filter(it -> it.startsWith(former + " "))
+                    .map(it -> TreePath.name(path) + it.substring(former.length()))
+                    .toList());
+          }
+        });
   }
 
   private void rememberWriter() {
