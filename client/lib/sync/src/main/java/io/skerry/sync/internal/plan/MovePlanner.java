@@ -162,6 +162,7 @@ public final class MovePlanner {
         || exposes(move)
         || leavesRestrictedDirectory(tree, move)
         || exposesOldContent(tree, move)
+        || exposesEntries(tree, move)
         || TreePath.isWithin(move.to().path(), move.from().path())
         || (move.isDone()
             && (found.id() != agreed.id() || move.from().on(target).id() == agreed.id()))) {
@@ -199,6 +200,29 @@ public final class MovePlanner {
             || before.attributes().mtime() != after.attributes().mtime())
         && Modes.restricts(
             searchers(tree, move.to(), move.target()), searchers(tree, move.from(), move.target()));
+  }
+
+  /// Returns whether a directory of a mirror would enter a share before a deletion or restriction
+  /// has reached its entries. These then move one by one.
+  private static boolean exposesEntries(ItemTree tree, Move move) {
+    Side source = move.target().other();
+    String from = move.from().path();
+    return !move.isDone()
+        && tree.ancestors(move.to().path()).stream()
+            .filter(parent -> !TreePath.isWithin(from, parent.path()))
+            .anyMatch(parent ->
+                SharingMerge.isPublished(parent.on(source).attributes())
+                    || SharingMerge.isPublished(parent.on(move.target()).attributes()))
+        && tree.descendants(from).stream()
+            .filter(Item::hasBase)
+            .anyMatch(item ->
+                tree.find(move.to().path() + item.path().substring(from.length()))
+                    .map(it -> it.on(source))
+                    .filter(Entry::isPresent)
+                    .map(it ->
+                        AttributeMerge.restricts(
+                            item.base().on(source).attributes(), it.attributes()))
+                    .orElse(true));
   }
 
   /// Returns the bits of the classes that can reach an item, once its directories exist on a side.

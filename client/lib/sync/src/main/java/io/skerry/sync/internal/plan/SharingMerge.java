@@ -156,6 +156,12 @@ public final class SharingMerge {
             .withMode(attributes.mode() & ~GROUP_AND_OTHERS);
   }
 
+  /// Returns whether an entry has a share or a link of its own.
+  static boolean isPublished(Attributes attributes) {
+    return attributes.hasOwner()
+        && !(of(attributes).grants().isEmpty() && of(attributes).links().isEmpty());
+  }
+
   /// Returns the attributes for a conflict copy. The shares and links stay with the original.
   public static Attributes forCopy(Attributes attributes) {
     return attributes.hasOwner()

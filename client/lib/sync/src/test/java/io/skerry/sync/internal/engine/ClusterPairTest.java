@@ -1,15 +1,20 @@
 package io.skerry.sync.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.client.EntrySharing;
 import io.skerry.sync.ConflictPolicy;
+import io.skerry.sync.internal.endpoint.Attributes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Intermediate states of a pair of two clusters, whose entries have owners.
 class ClusterPairTest {
@@ -61,6 +66,47 @@ class ClusterPairTest {
     branch.chmod("private/secret", 0600);
     branch.rename("private/secret", "d/secret");
     syncWithoutExposure();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"withheld", "deleted", "private"})
+  void aDirectoryEntersAShareOnlyInItsFinalState(String change) throws IOException {
+    branch.makeDirectories("d");
+    var grant =
+        new EntrySharing.Grant(
+            1, 0, false, "bob", "admin", EntrySharing.Authority.ADMINISTRATOR, false);
+    branch.share("d", EntrySharing.NONE.withPublication(List.of(grant), List.of()));
+    branch.write("x/secret", "secret");
+    branch.write("x/other", "other");
+    link.sync();
+
+    switch (change) {
+      case "withheld" ->
+          branch.share(
+              "x",
+              new EntrySharing(
+                  EntrySharing.NONE.origin(),
+                  EntrySharing.Offer.WITHHELD,
+                  List.of(),
+                  List.of(),
+                  false));
+      case "deleted" -> branch.delete("x/secret");
+      default -> branch.chmod("x/secret", 0600);
+    }
+    branch.rename("x", "d/x");
+    link.remote.interceptor =
+        (call, path) -> {
+          for (String moved : List.of("d/x", "d/x/secret")) {
+            if (hub.entry(moved).isPresent()) {
+              assertFalse(branch.entry(moved).isAbsent(), call + " " + path);
+              Attributes expected = branch.entry(moved).attributes();
+              assertFalse(
+                  expected.differsInAccess(hub.entry(moved).attributes()), call + " " + path);
+            }
+          }
+        };
+    link.sync();
+    assertEquals(branch.contents(), hub.contents());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.skerry.sync.internal.engine;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.skerry.client.EntrySharing;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Digest;
@@ -178,6 +179,13 @@ final class MemoryTree {
   void chmod(String path, int mode) {
     Attributes old = entry(path).attributes();
     setAttributes(path, old.withMode(mode | (old.mode() & Attributes.ACL)));
+  }
+
+  void share(String path, EntrySharing sharing) {
+    Attributes old = entry(path).attributes();
+    setAttributes(
+        path,
+        new Attributes(old.mode(), old.mtime(), old.metadata().withSharing(sharing).encode()));
   }
 
   /// Gives a file an ACL that denies all access to [MemoryEndpoint#excluded] users.
