@@ -115,6 +115,15 @@ final class StartupCacheTest {
   }
 
   @Test
+  void p5TokensStayOffTheCommandLineOfTheJvm() throws Exception {
+    check(
+        """
+        [ "$(skerry join 'skj1.$x' --dir 'a b' | tr '\\n' '|')" = 'join - --dir a b|skj1.$x|' ]
+        [ "$(skerry mirror create --token skm1.x | tr '\\n' '|')" = 'mirror create --token -|skm1.x|' ]
+        """);
+  }
+
+  @Test
   void onlyReleaseTrainsByDefault() throws Exception {
     check(
         """
