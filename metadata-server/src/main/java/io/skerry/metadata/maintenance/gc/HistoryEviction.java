@@ -62,6 +62,8 @@ public final class HistoryEviction {
   /// Since when each user's request for space has been refused.
   private final Map<Integer, Long> exhausted = new HashMap<>();
 
+  private long reportedByNanos = System.nanoTime();
+
   private record Round(long nanos, boolean evicted) {}
 
   public HistoryEviction(GroupReplica replica, InstantSource clock) {
@@ -108,11 +110,19 @@ public final class HistoryEviction {
       }
     }
     boolean evicted = rounds.values().stream().anyMatch(Round::evicted);
-    mark(evicted);
+    mark(evicted || (anyShort && awaitsReport()));
     for (int uid : writers) {
       ServiceCommands.submit(replica, new AnswerSpaceRequest(uid, /* exhausted= */ !evicted));
     }
     forgetRefusals(requests);
+  }
+
+  /// Returns whether the nodes may have freed deleted data that they have not reported yet.
+  private boolean awaitsReport() {
+    if (replica.readApplied(StoragePressure::hasGarbage)) {
+      reportedByNanos = System.nanoTime() + REPORT_DELAY.toNanos();
+    }
+    return System.nanoTime() - reportedByNanos < 0;
   }
 
   /// Lets users request space again, because they may have deleted files since.

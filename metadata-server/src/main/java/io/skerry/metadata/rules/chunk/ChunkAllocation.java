@@ -172,8 +172,7 @@ public final class ChunkAllocation {
             + (StoragePressure.isShort(state.clusterMap(), policy, 0)
                 ? "; "
                     + ProtectedHistory.ADVICE
-                    + ", and for snapshots skerry health; freed space is available after about 80"
-                    + " seconds"
+                    + ", and for snapshots skerry health"
                 : "; see skerry health"));
   }
 

@@ -1,7 +1,9 @@
 package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.DetachedInode;
 import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Placement;
@@ -23,6 +25,8 @@ public final class StoragePressure {
   public static final long REQUESTED = 1;
 
   public static final long EXHAUSTED = 2;
+
+  private static final int SAMPLED_ROWS = 16;
 
   private StoragePressure() {}
 
@@ -79,8 +83,20 @@ public final class StoragePressure {
                 || !state.scan(RestorePointIndex.versions(namespace), 1).isEmpty()));
   }
 
-  /// Returns whether the nodes are full, but evicting this group's history may yet free space for
-  /// the caller.
+  /// Returns whether running nodes are about to delete chunks. Judges by the first ones.
+  public static boolean hasGarbage(StateReader state) {
+    return state.scan(Garbage.all(), SAMPLED_ROWS).stream()
+        .flatMap(it -> it.nodes().stream())
+        .anyMatch(id -> state.get(Node.key(id)).filter(Node::up).isPresent());
+  }
+
+  private static boolean isPurging(Overlay state) {
+    return state.scan(DetachedInode.all(), SAMPLED_ROWS).stream()
+        .anyMatch(it -> !state.leases().isLeased(it.namespace(), it.inode()));
+  }
+
+  /// Returns whether the nodes are full, but deletions or the eviction of this group's history may
+  /// yet free space for the caller.
   static boolean isReclaiming(Overlay state, Namespace.Policy policy, Caller caller) {
     boolean mayRequest =
         caller.isLimited()
@@ -88,6 +104,8 @@ public final class StoragePressure {
             && state.counter(Counter.Kind.SPACE_REQUEST, caller.uid()) != EXHAUSTED;
     return isShort(state.clusterMap(), policy, 0)
         && (state.counter(Counter.Kind.RECLAIMING_SPACE, 0) != 0
+            || isPurging(state)
+            || hasGarbage(state)
             || (mayRequest
                 && state.scanAll(Namespace.all()).stream()
                     .anyMatch(it ->

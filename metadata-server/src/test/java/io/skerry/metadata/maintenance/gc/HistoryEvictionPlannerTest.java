@@ -12,8 +12,12 @@ import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.VersionFixture;
 import io.skerry.metadata.command.gc.AnswerSpaceRequest;
 import io.skerry.metadata.command.gc.MarkReclaimingSpace;
+import io.skerry.metadata.command.gc.PurgeStep;
+import io.skerry.metadata.command.replication.ConfirmTasks;
+import io.skerry.metadata.command.replication.ReplaceCorruptReplicas.Replica;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.maintenance.gc.HistoryEvictionPlanner.Plan;
+import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -94,13 +98,20 @@ final class HistoryEvictionPlannerTest {
   }
 
   @Test
-  void writersWaitOnlyWhileHistoryCanMakeSpace() {
+  void writersWaitOnlyWhileHistoryOrDeletionsCanMakeSpace() {
     var allocation = new AllocationRequest(fixture.openSession(ALICE), 1, 0, List.of(), 0);
     var allocate = new AllocateChunks(ALICE, NAMESPACE, allocation, List.of());
     files.save("f", 100, 100);
     setFreeBytes(-1);
     fixture.assertRejected(ErrorCode.RECLAIMING_SPACE, allocate);
     files.delete("f", /* permanently= */ true);
+    fixture.assertRejected(ErrorCode.RECLAIMING_SPACE, allocate);
+    fixture.runOk(new PurgeStep(fixture.tick(), 1_000, PurgeStep.Start.BEGINNING));
+    fixture.assertRejected(ErrorCode.RECLAIMING_SPACE, allocate);
+    for (Garbage garbage : fixture.store().all(Garbage.class)) {
+      var replicas = List.of(new Replica(garbage.pg(), garbage.chunk()));
+      garbage.nodes().forEach(node -> fixture.runOk(new ConfirmTasks(node, replicas, List.of())));
+    }
     fixture.assertRejected(ErrorCode.NO_SPACE, allocate);
     fixture.runOk(new MarkReclaimingSpace(true));
     fixture.assertRejected(ErrorCode.RECLAIMING_SPACE, allocate);
