@@ -21,6 +21,8 @@ module io.skerry.client {
   exports io.skerry.proto.settings;
   exports io.skerry.proto.types;
   exports io.skerry.transport.security;
+  exports io.skerry.proto.content to
+      io.skerry.sync;
   exports io.skerry.proto.files to
       io.skerry.sync;
   exports io.skerry.proto.parallel to

@@ -111,6 +111,7 @@ class ArchitectureTest {
                         "java.time..",
                         "org.jspecify.annotations",
                         "io.skerry.proto.settings",
+                        "io.skerry.proto.content",
                         "io.skerry.proto.types")
                     .and(not(belongToAnyOf(Macs.class)))
                     .or(resideInAnyPackage(CORE))

@@ -8,7 +8,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.EncryptedCopies;
+import io.skerry.proto.content.EncryptedCopies;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Role;

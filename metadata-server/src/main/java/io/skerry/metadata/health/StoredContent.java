@@ -6,7 +6,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.rules.generation.GenerationReader;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ContentKind;
+import io.skerry.proto.content.ContentKind;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.StoreSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.store.Directories;
-import io.skerry.mirror.LinkDirectory;
+import io.skerry.mirror.link.LinkDirectory;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;

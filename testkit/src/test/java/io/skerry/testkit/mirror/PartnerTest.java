@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.Partners;
 import io.skerry.client.error.SkerryException;
-import io.skerry.mirror.LinkDirectory;
+import io.skerry.mirror.link.LinkDirectory;
 import io.skerry.proto.mirror.SignedStatement;
 import io.skerry.proto.mirror.SiteStatement;
 import io.skerry.proto.mirror.StatementBody;

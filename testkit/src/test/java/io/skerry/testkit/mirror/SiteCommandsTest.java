@@ -10,7 +10,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
-import io.skerry.mirror.LinkDirectory;
+import io.skerry.mirror.link.LinkDirectory;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.testkit.support.CliRun;

@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.LinkDirectory;
 import io.skerry.mirror.MirrorOperations;
 import io.skerry.mirror.MirrorPairing;
-import io.skerry.mirror.MirrorService;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.service.MirrorService;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;

@@ -75,7 +75,7 @@ final class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "..internal.endpoint", "..internal.plan", "..internal.state", "..internal.engine")
+            "..internal.endpoint", "..internal.plan", "..internal.state", "..internal.engine..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("..internal.folder", "..internal.cluster")
@@ -89,7 +89,7 @@ final class ArchitectureTest {
         .resideInAnyPackage("..internal.endpoint", "..internal.folder", "..internal.cluster")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("..internal.engine", "..internal.state")
+        .resideInAnyPackage("..internal.engine..", "..internal.state")
         .check(imported);
   }
 
@@ -102,7 +102,7 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "..internal.state",
-            "..internal.engine",
+            "..internal.engine..",
             "java.nio.file..",
             "java.nio.channels..",
             "java.sql..")

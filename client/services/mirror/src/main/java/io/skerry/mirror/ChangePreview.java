@@ -5,6 +5,9 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.mirror.SiteOperations.Change;
+import io.skerry.mirror.link.LinkFailures;
+import io.skerry.mirror.link.MirrorPlanner;
+import io.skerry.mirror.service.Takeover;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
@@ -130,7 +133,7 @@ public record ChangePreview(
       }
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.of(LinkSession.describe(e));
+      return Optional.of(LinkFailures.describe(e));
     }
   }
 

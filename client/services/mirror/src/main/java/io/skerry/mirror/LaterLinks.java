@@ -5,6 +5,8 @@ import io.skerry.client.admin.Mirrors;
 import io.skerry.client.auth.JoinKey;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.FailureText;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.link.StateFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.transport.security.MirrorToken;

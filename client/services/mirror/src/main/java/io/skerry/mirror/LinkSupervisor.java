@@ -1,6 +1,8 @@
 package io.skerry.mirror;
 
 import io.skerry.client.spi.FailureText;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.service.MirrorService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

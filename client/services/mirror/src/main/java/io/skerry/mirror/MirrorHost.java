@@ -3,6 +3,8 @@ package io.skerry.mirror;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.service.MirrorService;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
 import java.nio.file.Files;

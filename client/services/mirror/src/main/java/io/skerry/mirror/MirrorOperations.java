@@ -2,6 +2,18 @@ package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.link.LinkFailures;
+import io.skerry.mirror.link.LinkRows;
+import io.skerry.mirror.link.LinkSide;
+import io.skerry.mirror.link.MirrorPlanner;
+import io.skerry.mirror.link.Requests;
+import io.skerry.mirror.link.Stopwatch;
+import io.skerry.mirror.rounds.LinkProgress;
+import io.skerry.mirror.rounds.RecoveryPointRestore;
+import io.skerry.mirror.service.LinkVerification;
+import io.skerry.mirror.service.MirrorService;
+import io.skerry.mirror.service.Takeover;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
@@ -13,12 +25,10 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// An administrator's operations on a mirror link, through one of its sides. Each can be repeated
@@ -46,38 +56,6 @@ public final class MirrorOperations {
       long epoch,
       Optional<Instant> recoveryPoint,
       Optional<String> safetySnapshot) {}
-
-  /// The result of a verification.
-  ///
-  /// @param files number of files compared
-  /// @param bytes their total size
-  /// @param divergent number of paths that differ
-  /// @param paths the first of these, as `path: reason`
-  public record Verification(long files, long bytes, long divergent, List<String> paths) {
-    String format() {
-      return files
-          + "\n"
-          + bytes
-          + "\n"
-          + divergent
-          + paths.stream()
-              .map(path -> "\n" + path.replace('\n', '?'))
-              .collect(Collectors.joining());
-    }
-
-    static Verification parse(String text) throws IOException {
-      List<String> lines = List.of(text.split("\n"));
-      try {
-        return new Verification(
-            Long.parseLong(lines.get(0)),
-            Long.parseLong(lines.get(1)),
-            Long.parseLong(lines.get(2)),
-            lines.subList(3, lines.size()));
-      } catch (NumberFormatException | IndexOutOfBoundsException e) {
-        throw new IOException("the result of the verification is malformed", e);
-      }
-    }
-  }
 
   private final LinkSide side;
   private final MirrorLink link;
@@ -281,8 +259,8 @@ public final class MirrorOperations {
 
   /// Reads and hashes both sides: the recovery point of a one-way link, whose next round repairs
   /// the differences, or the live trees of a two-way link.
-  public Verification verify() throws IOException {
-    return Verification.parse(request(Request.Kind.VERIFY, "").result());
+  public LinkVerification verify() throws IOException {
+    return LinkVerification.parse(request(Request.Kind.VERIFY, "").result());
   }
 
   /// Carries out a mass deletion that a two-way link is holding back.
@@ -369,7 +347,7 @@ public final class MirrorOperations {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted; the request remains pending");
       } catch (IOException e) {
-        side.finish(request, Request.State.FAILED, LinkSession.describe(e));
+        side.finish(request, Request.State.FAILED, LinkFailures.describe(e));
       }
     }
   }

@@ -9,6 +9,8 @@ import io.skerry.client.auth.JoinKey;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.link.LinkDirectory;
+import io.skerry.mirror.link.StateFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.MirrorConfig;

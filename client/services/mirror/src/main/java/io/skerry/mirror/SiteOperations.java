@@ -2,6 +2,7 @@ package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
+import io.skerry.mirror.link.LinkFailures;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.MirrorConfig.Role;
@@ -128,7 +129,7 @@ public final class SiteOperations {
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException | UncheckedIOException e) {
-      return outcome(link, State.FAILED, LinkSession.describe(e));
+      return outcome(link, State.FAILED, LinkFailures.describe(e));
     }
   }
 

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.MirrorPlanner.Action;
-import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.mirror.link.LinkRows;
+import io.skerry.mirror.link.MirrorPlanner;
+import io.skerry.mirror.link.MirrorPlanner.Action;
+import io.skerry.mirror.link.MirrorPlanner.Step;
+import io.skerry.mirror.link.Requests;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
@@ -24,7 +27,7 @@ import java.util.Set;
 /// its tree. Every transition is one command in one cluster.
 ///
 /// @param running the step that the service has planned, possibly from rows that have since changed
-record LinkModel(Site local, Site remote, Optional<Running> running) {
+public record LinkModel(Site local, Site remote, Optional<Running> running) {
   private static final MirrorConfig.Peer PEER = new MirrorConfig.Peer("c", "data", "");
   private static final MirrorLink.Status STATUS =
       new MirrorLink.Status(
@@ -50,7 +53,7 @@ record LinkModel(Site local, Site remote, Optional<Running> running) {
         Optional.empty());
   }
 
-  static MirrorLink row(Role role, long epoch, int point) {
+  public static MirrorLink row(Role role, long epoch, int point) {
     return new MirrorLink(
         "data",
         "id",

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.MirrorPlanner.Action;
-import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.mirror.link.LinkRows;
+import io.skerry.mirror.link.MirrorPlanner;
+import io.skerry.mirror.link.MirrorPlanner.Action;
+import io.skerry.mirror.link.MirrorPlanner.Step;
+import io.skerry.mirror.link.Requests;
 import io.skerry.proto.types.MirrorConfig.FreezeReason;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;

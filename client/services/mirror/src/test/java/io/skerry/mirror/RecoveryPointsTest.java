@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.rounds.RecoveryPoints;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;

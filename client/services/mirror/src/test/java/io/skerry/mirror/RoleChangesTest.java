@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.link.Link;
+import io.skerry.mirror.link.MirrorPlanner;
+import io.skerry.mirror.link.Requests;
+import io.skerry.mirror.service.RoleChanges;
 import io.skerry.proto.types.MirrorConfig.Request;
 import io.skerry.proto.types.MirrorConfig.Role;
 import io.skerry.sync.Side;

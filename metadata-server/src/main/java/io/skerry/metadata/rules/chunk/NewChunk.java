@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.file.Extent;
+import io.skerry.proto.content.ContentKind;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
-import io.skerry.proto.types.ContentKind;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;

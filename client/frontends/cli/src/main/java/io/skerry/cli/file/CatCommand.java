@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.path.PathCommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.FileReader;
 import java.io.IOException;
@@ -24,7 +25,7 @@ public final class CatCommand extends PathCommand {
     return forEachPath(paths, (files, path) -> writeAndClose(files.open(path.path()), terminal()));
   }
 
-  static void writeAndClose(FileReader reader, Terminal terminal) throws IOException {
+  public static void writeAndClose(FileReader reader, Terminal terminal) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     try (reader;
         InputStream stream = reader.stream()) {

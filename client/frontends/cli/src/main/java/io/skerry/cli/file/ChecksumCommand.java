@@ -3,6 +3,8 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
+import io.skerry.cli.path.PathCommand;
+import io.skerry.cli.path.TreeVisitor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;

@@ -2,6 +2,7 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.path.PathCommand;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileStatus;

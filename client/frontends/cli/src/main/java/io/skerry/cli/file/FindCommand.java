@@ -2,6 +2,8 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Glob;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.path.PathCommand;
+import io.skerry.cli.path.TreeVisitor;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;

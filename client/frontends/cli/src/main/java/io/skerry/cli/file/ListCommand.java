@@ -2,6 +2,7 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.TaskResults;
+import io.skerry.cli.path.PathCommand;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;

@@ -2,6 +2,8 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.path.PathCommand;
+import io.skerry.cli.permission.ModeChange;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;

@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.permission.ModeText;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.mirror.LinkConflictRules;
+import io.skerry.mirror.link.LinkConflictRules;
 import io.skerry.proto.types.MirrorConfig;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.cli.file.PathCommand;
-import io.skerry.cli.file.TreeVisitor;
+import io.skerry.cli.path.PathCommand;
+import io.skerry.cli.path.TreeVisitor;
 import io.skerry.sync.namespace.ConflictCopies;
 import java.io.IOException;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.MirrorOperations;
+import io.skerry.mirror.service.LinkVerification;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class MirrorVerify extends LinkSubcommand {
   @Override
   int run(Skerry admin, MirrorLink link) throws IOException {
 
-    MirrorOperations.Verification result = operations(admin, link, root).verify();
+    LinkVerification result = operations(admin, link, root).verify();
     List<String> lines =
         new ArrayList<>(result.paths().stream().map(terminal()::sanitize).toList());
     lines.add(

@@ -4,7 +4,7 @@ import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.LocalHost;
-import io.skerry.sync.internal.engine.IgnoreRules;
+import io.skerry.sync.internal.engine.scan.IgnoreRules;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.skerry.sync.folder;
 import io.skerry.sync.ConflictRules;
 import io.skerry.sync.Direction;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.engine.SyncOptions;
+import io.skerry.sync.internal.engine.pair.SyncOptions;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

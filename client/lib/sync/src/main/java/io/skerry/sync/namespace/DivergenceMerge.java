@@ -11,7 +11,7 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.engine.ReplayLog;
+import io.skerry.sync.internal.engine.failover.ReplayLog;
 import io.skerry.sync.internal.plan.PermissionChange;
 import java.io.IOException;
 import java.util.ArrayList;

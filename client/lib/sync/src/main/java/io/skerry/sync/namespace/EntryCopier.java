@@ -9,7 +9,7 @@ import io.skerry.client.OpenOutcome;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.internal.endpoint.Layout;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
+import io.skerry.sync.internal.engine.pair.BandwidthLimiter;
 import io.skerry.sync.namespace.Worklist.Missing;
 import java.io.IOException;
 import java.nio.ByteBuffer;

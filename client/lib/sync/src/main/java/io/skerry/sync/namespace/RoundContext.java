@@ -4,7 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.sync.OfflineException;
 import io.skerry.sync.SyncListener.Action;
 import io.skerry.sync.internal.cluster.ClusterErrors;
-import io.skerry.sync.internal.engine.CancellableParallel;
+import io.skerry.sync.internal.engine.pair.CancellableParallel;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.namespace.Worklist.Missing;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.cluster.ClusterErrors;
-import io.skerry.sync.internal.engine.CancellableParallel;
+import io.skerry.sync.internal.engine.pair.CancellableParallel;
 import io.skerry.sync.internal.state.Database;
 import java.io.Closeable;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.sync.internal.cluster.ClusterLayout;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
+import io.skerry.sync.internal.engine.pair.BandwidthLimiter;
 import io.skerry.sync.internal.plan.Delta;
 import io.skerry.sync.namespace.Worklist.Missing;
 import java.io.IOException;

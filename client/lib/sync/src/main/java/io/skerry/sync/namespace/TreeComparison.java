@@ -13,7 +13,7 @@ import io.skerry.sync.Verification;
 import io.skerry.sync.internal.cluster.ClusterErrors;
 import io.skerry.sync.internal.endpoint.PosixMetadata;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.engine.BandwidthLimiter;
+import io.skerry.sync.internal.engine.pair.BandwidthLimiter;
 import io.skerry.transfer.restore.ListingMerge;
 import java.io.IOException;
 import java.io.InterruptedIOException;

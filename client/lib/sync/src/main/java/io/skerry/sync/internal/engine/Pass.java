@@ -9,6 +9,27 @@ import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.access.AccessResolver;
+import io.skerry.sync.internal.engine.access.Derivations;
+import io.skerry.sync.internal.engine.access.Restrictions;
+import io.skerry.sync.internal.engine.failover.Rebinder;
+import io.skerry.sync.internal.engine.guard.CommandFiles;
+import io.skerry.sync.internal.engine.guard.CopiedRoot;
+import io.skerry.sync.internal.engine.guard.DatabaseGuard;
+import io.skerry.sync.internal.engine.guard.DeletionGuard;
+import io.skerry.sync.internal.engine.guard.ExposureGuard;
+import io.skerry.sync.internal.engine.guard.RepositoryWork;
+import io.skerry.sync.internal.engine.guard.RewriteGuard;
+import io.skerry.sync.internal.engine.guard.RewrittenFiles;
+import io.skerry.sync.internal.engine.move.MoveGuard;
+import io.skerry.sync.internal.engine.pair.ContentHasher;
+import io.skerry.sync.internal.engine.pair.Holds;
+import io.skerry.sync.internal.engine.pair.PairContext;
+import io.skerry.sync.internal.engine.pair.PassMode;
+import io.skerry.sync.internal.engine.pair.PassTracker;
+import io.skerry.sync.internal.engine.scan.IgnoredRemnants;
+import io.skerry.sync.internal.engine.scan.Scanner;
+import io.skerry.sync.internal.engine.scan.Selection;
 import io.skerry.sync.internal.plan.Item;
 import io.skerry.sync.internal.plan.ItemTree;
 import io.skerry.sync.internal.plan.Move;
@@ -41,7 +62,7 @@ final class Pass {
   private static final int MAX_MOVE_ROUNDS = 64;
 
   private final PairContext pair;
-  private final Mode mode;
+  private final PassMode mode;
   private final Database.Work beforeChanges;
   private final PassTracker tracker;
   private final ContentHasher reader;
@@ -73,39 +94,12 @@ final class Pass {
   /// Why [#makeRoom] could not rename an entry, by the new path.
   private final Map<String, String> unmovable = new HashMap<>();
 
-  enum Mode {
-    /// A pass whose report the user may not see.
-    UNATTENDED,
-    /// A pass whose report the user sees.
-    ATTENDED,
-    DRY_RUN,
-    /// Carries out the reported deletions and uploads the reported exposed files.
-    CONFIRM,
-    /// Undoes the reported deletions.
-    RESTORE,
-    /// Carries out the reported deletions or, if there are none, those that the pass finds.
-    CONFIRM_IN_ADVANCE,
-    RESTORE_IN_ADVANCE;
-
-    boolean decides() {
-      return this == CONFIRM || this == RESTORE || decidesInAdvance();
-    }
-
-    boolean decidesInAdvance() {
-      return this == CONFIRM_IN_ADVANCE || this == RESTORE_IN_ADVANCE;
-    }
-
-    boolean restores() {
-      return this == RESTORE || this == RESTORE_IN_ADVANCE;
-    }
-  }
-
   /// @param beforeChanges runs between a scan and the changes based on it; throws to discard the
   ///   scan
   Pass(
       PairContext pair,
       SyncListener listener,
-      Mode mode,
+      PassMode mode,
       Database.Work beforeChanges,
       int newEntriesPerRound)
       throws IOException {
@@ -116,13 +110,13 @@ final class Pass {
     tracker = new PassTracker(pair, listener);
     reader = new ContentHasher(pair, tracker);
     journal = new Journal(pair, tracker);
-    restrictions = new Restrictions(pair, tracker, mode != Mode.DRY_RUN);
+    restrictions = new Restrictions(pair, tracker, mode != PassMode.DRY_RUN);
     derivations = new Derivations(pair, tracker, reader, restrictions);
     access = new AccessResolver(pair, tracker, restrictions);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader, derivations, access);
     holds = new Holds(pair);
-    repositories = new RepositoryWork(pair, mode != Mode.DRY_RUN);
+    repositories = new RepositoryWork(pair, mode != PassMode.DRY_RUN);
     guard = new DeletionGuard(pair, tracker, mode, holds, access, repositories);
     rewrites = new RewriteGuard(pair, tracker, holds, mode, repositories);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
@@ -140,7 +134,7 @@ final class Pass {
     }
     runPortions(scope, whole);
     Set<String> open = pair.openFiles().retain(tracker.problemPaths());
-    if (!open.isEmpty() && (mode == Mode.ATTENDED || mode.decidesInAdvance())) {
+    if (!open.isEmpty() && (mode == PassMode.ATTENDED || mode.decidesInAdvance())) {
       tracker.notice(open.iterator().next() + ": is still being written; waiting for it");
       pair.openFiles().await(open);
       runPortions(tracker.problemPaths(), Set.of());
@@ -149,11 +143,11 @@ final class Pass {
     tracker.expect(0, 0);
     SyncReport report = tracker.report();
     exposure.finish(report.problems());
-    if (mode != Mode.DRY_RUN) {
+    if (mode != PassMode.DRY_RUN) {
       rebinder.finish();
       rewritten.finish();
     }
-    return mode == Mode.UNATTENDED
+    return mode == PassMode.UNATTENDED
         ? report.withProblems(holds.queueNew(report.problems()))
         : report;
   }
@@ -191,7 +185,7 @@ final class Pass {
     Set<String> scope = first;
     for (int round = 0; round < MAX_ROUNDS; round++) {
       runRound(scope, round == 0 ? whole : Set.of());
-      if (mode == Mode.DRY_RUN) {
+      if (mode == PassMode.DRY_RUN) {
         return;
       }
       scope = tracker.followUp().isEmpty() ? conflicts.applyDecisions() : tracker.followUp();
@@ -253,7 +247,7 @@ final class Pass {
     ItemTree listed = applyMoves(scanRound(scope, whole));
     DatabaseGuard databases = new DatabaseGuard(pair, listed);
     ItemTree hashed = derivations.followContent(reader.withDigests(databases.withhold()));
-    if (mode != Mode.DRY_RUN) {
+    if (mode != PassMode.DRY_RUN) {
       hashed = rewritten.mark(hashed, beforeChanges);
     }
     IgnoredRemnants remnants =
@@ -272,7 +266,7 @@ final class Pass {
     }
     List<Step> steps =
         CommandFiles.filter(pair, tracker, guardDeletions(remnants.spare(plan.steps()), moves));
-    if (mode == Mode.DRY_RUN) {
+    if (mode == PassMode.DRY_RUN) {
       steps.forEach(this::preview);
     } else if (!steps.isEmpty()) {
       beforeChanges.run();
@@ -285,7 +279,7 @@ final class Pass {
     for (MoveGuard side : moves.values()) {
       makeRoom(side.obstructions());
     }
-    if (mode != Mode.DRY_RUN) {
+    if (mode != PassMode.DRY_RUN) {
       MoveGuard.forgetCompleted(pair.state(), tracker);
     }
     reader.clearCache();
@@ -302,7 +296,7 @@ final class Pass {
     }
     for (Item item : tree.all()) {
       reportSkipped(item);
-      if (mode != Mode.DRY_RUN && manual.contains(item.path())) {
+      if (mode != PassMode.DRY_RUN && manual.contains(item.path())) {
         conflicts.leaveToUser(item);
       }
     }
@@ -360,12 +354,12 @@ final class Pass {
   }
 
   private ItemTree scan(Function<Side, Set<String>> scopes) throws IOException {
-    if (mode != Mode.DRY_RUN) {
+    if (mode != PassMode.DRY_RUN) {
       journal.recover(reader);
     }
     restrictions.startScan();
     Scanner.Extent unlimited = Scanner.Extent.unlimited(scopes);
-    boolean mayDefer = mode != Mode.DRY_RUN && !stalled && !rebinder.hasLostChanges();
+    boolean mayDefer = mode != PassMode.DRY_RUN && !stalled && !rebinder.hasLostChanges();
     Scanner.Result found =
         scan(mayDefer ? new Scanner.Extent(scopes, newEntriesPerRound) : unlimited);
     if (!found.deferred().isEmpty() && MoveGuard.hasDepartures(found.tree())) {
@@ -373,11 +367,11 @@ final class Pass {
     }
     deferred.addAll(found.deferred());
     restrictions.store();
-    ItemTree tree = rebinder.rebind(found.tree(), mode != Mode.DRY_RUN, beforeChanges);
+    ItemTree tree = rebinder.rebind(found.tree(), mode != PassMode.DRY_RUN, beforeChanges);
     Map<String, Entry> closing = derivations.followInodes(tree, access.restored());
     restrictions.store();
     if (!closing.isEmpty()
-        && mode != Mode.DRY_RUN
+        && mode != PassMode.DRY_RUN
         && pair.options().direction().modifies(Side.REMOTE)) {
       beforeChanges.run();
       derivations.close(closing);
@@ -415,7 +409,7 @@ final class Pass {
       if (planned.isEmpty() && moves.isEmpty()) {
         break;
       }
-      if (mode == Mode.DRY_RUN) {
+      if (mode == PassMode.DRY_RUN) {
         moves.forEach(tracker::changed);
         tree = tree.after(moves);
       } else if (!moves.isEmpty()) {

@@ -16,6 +16,22 @@ import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Relocatable;
 import io.skerry.sync.internal.endpoint.Relocatable.Relocation;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.access.Restrictions;
+import io.skerry.sync.internal.engine.failover.OlderCopy;
+import io.skerry.sync.internal.engine.guard.CopiedRoot;
+import io.skerry.sync.internal.engine.guard.ExposureGuard;
+import io.skerry.sync.internal.engine.guard.RewrittenFiles;
+import io.skerry.sync.internal.engine.pair.CancellableParallel;
+import io.skerry.sync.internal.engine.pair.ConflictRegistry;
+import io.skerry.sync.internal.engine.pair.ContentHasher;
+import io.skerry.sync.internal.engine.pair.PairContext;
+import io.skerry.sync.internal.engine.pair.PassMode;
+import io.skerry.sync.internal.engine.pair.PassTracker;
+import io.skerry.sync.internal.engine.pair.RollbackGuard;
+import io.skerry.sync.internal.engine.pair.SyncOptions;
+import io.skerry.sync.internal.engine.scan.Scanner;
+import io.skerry.sync.internal.engine.scan.Selection;
+import io.skerry.sync.internal.engine.scan.Verifier;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
@@ -77,7 +93,7 @@ public final class SyncPair implements SyncLoop.Target {
   /// await confirmation, further ones are [queued][Problem.Kind#QUEUED].
   @Override
   public SyncReport sync(Scan scan) throws IOException {
-    return run(scan, Pass.Mode.UNATTENDED);
+    return run(scan, PassMode.UNATTENDED);
   }
 
   /// Runs a single pass whose report the caller shows to the user. It queues nothing, and waits up
@@ -86,22 +102,22 @@ public final class SyncPair implements SyncLoop.Target {
     return run(
         Scan.RETRY,
         switch (decision) {
-          case HOLD -> Pass.Mode.ATTENDED;
-          case CONFIRM -> Pass.Mode.CONFIRM_IN_ADVANCE;
-          case RESTORE -> Pass.Mode.RESTORE_IN_ADVANCE;
+          case HOLD -> PassMode.ATTENDED;
+          case CONFIRM -> PassMode.CONFIRM_IN_ADVANCE;
+          case RESTORE -> PassMode.RESTORE_IN_ADVANCE;
         });
   }
 
   /// Runs a pass that carries out the changes that the last pass reported as DELETION or EXPOSED,
   /// and no others that need confirmation.
   public SyncReport confirm() throws IOException {
-    return run(Scan.RETRY, Pass.Mode.CONFIRM);
+    return run(Scan.RETRY, PassMode.CONFIRM);
   }
 
   /// Runs a pass that undoes the deletions that the last pass reported, by copying the files back
   /// from the other side.
   public SyncReport restoreDeletions() throws IOException {
-    return run(Scan.RETRY, Pass.Mode.RESTORE);
+    return run(Scan.RETRY, PassMode.RESTORE);
   }
 
   /// Returns the problems of the last pass. Works offline.
@@ -137,7 +153,7 @@ public final class SyncPair implements SyncLoop.Target {
       return new Pass(
               usable ? pair : pair.withState(empty),
               listener,
-              Pass.Mode.DRY_RUN,
+              PassMode.DRY_RUN,
               () -> {},
               newEntriesPerRound)
           .run(Set.of(""), Set.of());
@@ -231,7 +247,7 @@ public final class SyncPair implements SyncLoop.Target {
     pair.parallel().cancel();
   }
 
-  private synchronized SyncReport run(Scan scan, Pass.Mode mode) throws IOException {
+  private synchronized SyncReport run(Scan scan, PassMode mode) throws IOException {
     return pair.parallel()
         .cancellable(() -> {
           try {
@@ -310,7 +326,7 @@ public final class SyncPair implements SyncLoop.Target {
     return true;
   }
 
-  private SyncReport runPass(Scan scan, Pass.Mode mode) throws IOException {
+  private SyncReport runPass(Scan scan, PassMode mode) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         return attemptPass(scan, mode);
@@ -322,7 +338,7 @@ public final class SyncPair implements SyncLoop.Target {
     }
   }
 
-  private SyncReport attemptPass(Scan scan, Pass.Mode mode) throws IOException {
+  private SyncReport attemptPass(Scan scan, PassMode mode) throws IOException {
     String roots = roots();
     if (!roots.equals(state.properties(GROUP).get(ROOTS))) {
       follow(roots);

@@ -6,6 +6,7 @@ import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.pair.SyncOptions;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
 import java.util.ArrayList;

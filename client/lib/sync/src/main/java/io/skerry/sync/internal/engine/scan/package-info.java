@@ -1,0 +1,5 @@
+/// Finds the differences between the two sides, within the selection and the ignore rules.
+@NullMarked
+package io.skerry.sync.internal.engine.scan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// The service that runs one link.
+@NullMarked
+package io.skerry.mirror.service;
+
+import org.jspecify.annotations.NullMarked;
