@@ -144,7 +144,7 @@ final class Pass {
     SyncReport report = tracker.report();
     exposure.finish(report.problems());
     if (mode != PassMode.DRY_RUN) {
-      rebinder.finish();
+      rebinder.finish(beforeChanges);
       rewritten.finish();
     }
     return mode == PassMode.UNATTENDED

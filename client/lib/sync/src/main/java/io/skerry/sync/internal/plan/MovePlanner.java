@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Finds renames by inode identity. A rename that is not found, or cannot be repeated, is
 /// synchronized as a copy and a deletion.
@@ -198,27 +199,35 @@ public final class MovePlanner {
         && after.isFile()
         && (before.size() != after.size()
             || before.attributes().mtime() != after.attributes().mtime())
-        && Modes.restricts(
-            searchers(tree, move.to(), move.target()), searchers(tree, move.from(), move.target()));
+        && opens(tree, move);
   }
 
-  /// Returns whether a directory of a mirror would enter a share before a deletion or restriction
-  /// has reached its entries. These then move one by one.
+  private static boolean opens(ItemTree tree, Move move) {
+    return Modes.restricts(
+        searchers(tree, move.to(), move.target()), searchers(tree, move.from(), move.target()));
+  }
+
+  /// Only the entries of a mirror show their shares.
+  private static boolean entersShare(ItemTree tree, Move move) {
+    return tree.ancestors(move.to().path()).stream()
+        .filter(parent -> !TreePath.isWithin(move.from().path(), parent.path()))
+        .flatMap(parent -> Stream.of(parent.on(Side.LOCAL), parent.on(Side.REMOTE)))
+        .anyMatch(parent -> SharingMerge.isPublished(parent.attributes()));
+  }
+
+  /// Returns whether a directory would reach more users before a deletion or restriction has
+  /// reached its entries. These then move one by one.
   private static boolean exposesEntries(ItemTree tree, Move move) {
     Side source = move.target().other();
     String from = move.from().path();
     return !move.isDone()
-        && tree.ancestors(move.to().path()).stream()
-            .filter(parent -> !TreePath.isWithin(from, parent.path()))
-            .anyMatch(parent ->
-                SharingMerge.isPublished(parent.on(source).attributes())
-                    || SharingMerge.isPublished(parent.on(move.target()).attributes()))
+        && (entersShare(tree, move) || opens(tree, move))
         && tree.descendants(from).stream()
             .filter(Item::hasBase)
             .anyMatch(item ->
                 tree.find(move.to().path() + item.path().substring(from.length()))
                     .map(it -> it.on(source))
-                    .filter(Entry::isPresent)
+                    .filter(it -> it.type() == item.base().on(source).type())
                     .map(it ->
                         AttributeMerge.restricts(
                             item.base().on(source).attributes(), it.attributes()))

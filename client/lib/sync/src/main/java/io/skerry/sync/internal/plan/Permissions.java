@@ -89,8 +89,12 @@ public final class Permissions {
         && (isPrivate(remote)
             ? !isOwnerOnly(local)
             : isReplaced(upload.item())
-                && local != upload.item().base().local().attributes().mode()
-                && ((local ^ remote) & 066) != 0);
+                ? local != upload.item().base().local().attributes().mode()
+                    && ((local ^ remote) & 066) != 0
+                : upload.expected().isAbsent()
+                    && result.isFile()
+                    && (remote & (ACL | FROM_UMASK)) == 0
+                    && Modes.restricts(local & 066, remote));
   }
 
   private static Step withoutModeOfSave(Step step, Facts facts) {

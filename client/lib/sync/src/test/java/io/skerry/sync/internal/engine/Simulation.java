@@ -90,6 +90,9 @@ final class Simulation implements AutoCloseable {
   /// Each name with the modes that it has had in this epoch.
   private final Set<String> formerModes = new HashSet<>();
 
+  /// The last name of each of the writer's inode numbers. A reused number looks like a rename.
+  private final Map<Long, String> names = new HashMap<>();
+
   /// Counts the edits and passes, to recognize a pass that ran alone.
   private int events;
 
@@ -150,6 +153,7 @@ final class Simulation implements AutoCloseable {
       user.agreeOn(cluster);
       replaced.clear();
       formerModes.clear();
+      names.clear();
     }
   }
 
@@ -207,7 +211,6 @@ final class Simulation implements AutoCloseable {
 
   /// A saved file that is renamed may still take the mode of the file that it has replaced.
   private void followRenames(Map<String, Node> before, MemoryTree tree) {
-    Map<Long, String> names = new HashMap<>();
     before.forEach((path, node) -> names.put(node.entry().id(), TreePath.name(path)));
     tree.subtree("")
         .forEach((path, node) -> {

@@ -192,7 +192,7 @@ public final class Derivations {
     }
     String directory = TreePath.parent(old.path());
     return written.stream()
-        .filter(it -> !it.hasBase() && TreePath.parent(it.path()).equals(directory))
+        .filter(it -> !it.base().local().isFile() && TreePath.parent(it.path()).equals(directory))
         .toList();
   }
 

@@ -367,7 +367,9 @@ public final class Rebinder {
   }
 
   /// Ends the changes that the pass has settled, and tells the other devices.
-  public void finish() throws IOException {
+  ///
+  /// @param beforeChanges throws if the cluster has lost the work of this pass too
+  public void finish(Database.Work beforeChanges) throws IOException {
     if (lost.isEmpty()) {
       return;
     }
@@ -384,8 +386,8 @@ public final class Rebinder {
         applied.add(change);
       }
     }
-    if (pair.options().direction().modifies(Side.REMOTE)) {
-      log.add(pair, applied);
+    if (pair.options().direction().modifies(Side.REMOTE) && !applied.isEmpty()) {
+      log.add(pair, applied, beforeChanges);
     }
     pair.state()
         .update(() -> {

@@ -6,6 +6,8 @@ import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.pair.PairContext;
+import io.skerry.sync.internal.engine.pair.RollbackGuard;
+import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.LostChange;
 import io.skerry.sync.internal.state.LostChange.Ancestor;
 import java.io.IOException;
@@ -94,7 +96,10 @@ public final class ReplayLog {
   }
 
   /// Records all versions of the changes, as far as the user may write their directories.
-  void add(PairContext pair, List<LostChange> changes) throws IOException {
+  ///
+  /// @param check throws if the cluster has lost the repeated changes too
+  void add(PairContext pair, List<LostChange> changes, Database.Work check) throws IOException {
+    check.run();
     Map<Location, Map<Long, Long>> added = new HashMap<>();
     for (LostChange change : changes) {
       String path = change.path();
@@ -116,6 +121,14 @@ public final class ReplayLog {
             List.copyOf(added.entrySet()),
             PairContext.NETWORK_THREADS,
             it -> write(pair, it.getKey(), it.getValue()));
+    try {
+      check.run();
+    } catch (RollbackGuard.RolledBackException e) {
+      for (Location location : added.keySet()) {
+        annotate(pair, location.directory(), new byte[0]);
+      }
+      throw e;
+    }
   }
 
   private static long key(String directory, LostChange change) {
@@ -154,14 +167,16 @@ public final class ReplayLog {
       keys.entrySet().stream()
           .limit(count)
           .forEach(it -> value.putLong(it.getKey()).putLong(it.getValue()));
-      try {
-        pair.remote()
-            .relocatable()
-            .orElseThrow()
-            .setAnnotation(location.directory(), value.array());
-      } catch (IOException e) {
-        pair.describe(location.directory(), e);
-      }
+      annotate(pair, location.directory(), value.array());
+    }
+  }
+
+  private static void annotate(PairContext pair, String directory, byte[] value)
+      throws IOException {
+    try {
+      pair.remote().relocatable().orElseThrow().setAnnotation(directory, value);
+    } catch (IOException e) {
+      pair.describe(directory, e);
     }
   }
 }

@@ -64,7 +64,8 @@ public final class Destinations {
     this.side = side;
     for (Item item : changed) {
       Entry entry = item.on(side);
-      if (entry.isPresent() && entry.id() != item.base().on(side).id()) {
+      Entry agreed = item.base().on(side);
+      if (entry.isPresent() && (entry.id() != agreed.id() || entry.type() != agreed.type())) {
         byInode.putIfAbsent(entry.id(), item);
         if (!entry.isDirectory()) {
           newInodes.add(item);
@@ -91,10 +92,10 @@ public final class Destinations {
         .filter(to -> agreed.id() != 0 && to.on(side).type() == agreed.type());
   }
 
-  /// Returns a file with the size and time of a base that a failover has left without an inode.
+  /// Returns a file with the size and time of a base, which a copy or a failover keeps.
   Optional<Item> resembling(Item from) {
     Entry agreed = from.base().on(side);
-    return agreed.isUnbound() && !agreed.hasCoarseTime()
+    return !agreed.hasCoarseTime()
         ? Optional.ofNullable(byTime.get(agreed.attributes().mtime()))
             .filter(it -> it.on(side).resembles(agreed))
         : Optional.empty();

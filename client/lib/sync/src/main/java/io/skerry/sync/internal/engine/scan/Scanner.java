@@ -58,7 +58,7 @@ public final class Scanner {
   /// @param whole false to visit only the entries that lead to the scope
   private record Visit(String path, Entries base, boolean exists, boolean whole) {}
 
-  /// Sees the selected entries of the remote side, each directory before its entries.
+  /// Sees the remote entries that are or were selected, each directory before its entries.
   public interface Observer {
     Observer NONE = (path, entry) -> {};
 
@@ -206,6 +206,9 @@ public final class Scanner {
   private Entry select(String path, Entry observed, Entry agreed) throws IOException {
     try {
       if (selection.excludes(path, observed.isAbsent() ? agreed : observed)) {
+        if (agreed.isPresent()) {
+          observer.observe(path, observed); // The other side's copy may have been moved elsewhere.
+        }
         return Entry.ignored("");
       }
       if ((observed.isAbsent() ? agreed : observed).type() == Entry.Type.LINK
