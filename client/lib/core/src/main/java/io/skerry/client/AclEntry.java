@@ -1,11 +1,15 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.PERMISSIONS;
+
+import io.skerry.proto.annotation.JsonAs;
+
 /// One entry of a POSIX access control list (ACL).
 ///
 /// @param tag the kind of principal that the entry applies to
 /// @param name user or group name, or the numeric ID if it has no name; empty for other tags
 /// @param permissions bit mask: read 4, write 2, execute 1
-public record AclEntry(Tag tag, String name, int permissions) {
+public record AclEntry(Tag tag, String name, @JsonAs(PERMISSIONS) int permissions) {
   /// The kinds of ACL entries, in listing order.
   public enum Tag {
     OWNER,

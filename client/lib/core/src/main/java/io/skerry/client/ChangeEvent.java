@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,7 +54,7 @@ public record ChangeEvent(
   ///
   /// @param path the previous path
   /// @param parent inode ID of the previous parent directory
-  public record Origin(String path, long parent) {}
+  public record Origin(String path, @JsonAs(TEXT) long parent) {}
 
   /// The file or directory that an event affects.
   ///
@@ -63,5 +66,10 @@ public record ChangeEvent(
   /// @param hasChildren whether it is a non-empty directory. The entries of a directory that was
   ///   moved in produce no events, so the watcher must list it.
   public record Subject(
-      long inode, long parent, FileType type, long size, long version, boolean hasChildren) {}
+      @JsonAs(TEXT) long inode,
+      @JsonAs(TEXT) long parent,
+      FileType type,
+      long size,
+      long version,
+      boolean hasChildren) {}
 }

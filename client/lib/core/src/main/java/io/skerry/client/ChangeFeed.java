@@ -1,6 +1,10 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.JsonAs;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +27,8 @@ public interface ChangeFeed extends Closeable {
   /// @param cluster the cluster ID
   /// @param incarnation changes when the cluster is restored from a backup
   /// @param namespace the namespace ID
-  record Root(String cluster, long incarnation, int namespace, long inode) {}
+  record Root(
+      String cluster, @JsonAs(TEXT) long incarnation, int namespace, @JsonAs(TEXT) long inode) {}
 
   /// The last position that the feed's history shares with the history of a bookmark.
   ///
@@ -31,7 +36,7 @@ public interface ChangeFeed extends Closeable {
   /// @param sequence the last event that both histories have
   /// @param bookmark this position in the feed's history
   /// @param lostEvents whether the other history had further events before its bookmark
-  record Divergence(long id, long sequence, String bookmark, boolean lostEvents) {}
+  record Divergence(@JsonAs(PLAIN) long id, long sequence, String bookmark, boolean lostEvents) {}
 
   /// Returns what the path referred to when the feed was opened, according to the leader.
   Root root();

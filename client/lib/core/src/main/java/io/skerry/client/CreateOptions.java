@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.OCTAL;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,7 +20,7 @@ import java.util.function.Consumer;
 /// @param links whether to follow a symbolic link in the last path component
 /// @param failIfRemoved see [#failingIfRemoved]
 public record CreateOptions(
-    int mode,
+    @JsonAs(OCTAL) int mode,
     IfExists ifExists,
     Optional<Instant> mtime,
     boolean waitForAllReplicas,

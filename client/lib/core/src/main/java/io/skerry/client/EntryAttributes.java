@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.OCTAL;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +34,7 @@ import java.util.function.Consumer;
 /// @param writer name or numeric ID of the user who wrote a file's content at another site; ignored
 ///   unless a mirror service or a failover sets it
 public record EntryAttributes(
-    int mode,
+    @JsonAs(OCTAL) int mode,
     Optional<Instant> atime,
     Optional<Instant> mtime,
     Optional<String> owner,

@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.util.Comparator;
 import java.util.List;
 
@@ -60,8 +63,8 @@ public record EntrySharing(
   /// @param writeId 0 for a reader; otherwise like `id`, for the permission to write
   /// @param opensPrivate whether the share applies even if the entry is private
   public record Grant(
-      long id,
-      long writeId,
+      @JsonAs(PLAIN) long id,
+      @JsonAs(PLAIN) long writeId,
       boolean isGroup,
       String grantee,
       String grantor,
@@ -77,7 +80,7 @@ public record EntrySharing(
   /// One share link.
   ///
   /// @param opensPrivate whether the link works even if the entry is private
-  public record Link(long id, boolean opensPrivate) {}
+  public record Link(@JsonAs(PLAIN) long id, boolean opensPrivate) {}
 
   /// Returns a copy with another origin.
   public EntrySharing withOrigin(Origin changed) {

@@ -1,6 +1,9 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +19,12 @@ public interface FileActivity {
   /// @param position a [Page#next], or 0 to start
   /// @param limit the maximum number of entries; must be positive
   /// @throws SkerryException NOT_FOUND if the path does not exist and has no such changes
+  @Routed(NAMESPACE)
   Page list(String path, ActivityFilter filter, long position, int limit) throws SkerryException;
 
   /// Counts the changes that [#list] would return. The authors are ordered by their last change,
   /// newest first.
+  @Routed(NAMESPACE)
   List<ActivityTotals> summarize(String path, ActivityFilter filter) throws SkerryException;
 
   /// @param next the position of the following page; 0 if there is none

@@ -1,6 +1,10 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.Route.EACH_CHANGE;
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +26,13 @@ public interface FileAttributes {
   }
 
   /// Returns the names of all extended attributes, in byte order.
+  @Routed(NAMESPACE)
   List<String> list(String path) throws SkerryException;
 
   /// Returns the value of an extended attribute.
   ///
   /// @throws SkerryException NO_DATA if the attribute does not exist
+  @Routed(NAMESPACE)
   byte[] get(String path, String name) throws SkerryException;
 
   /// Returns all extended attributes, in byte order of their names. Takes one request per attribute
@@ -46,12 +52,15 @@ public interface FileAttributes {
   }
 
   /// Sets an extended attribute. Fails with ALREADY_EXISTS or NO_DATA if `mode` is not satisfied.
+  @Routed(NAMESPACE)
   void set(String path, String name, byte[] value, SetMode mode) throws SkerryException;
 
   /// Removes an extended attribute. Fails with NO_DATA if it does not exist.
+  @Routed(NAMESPACE)
   void remove(String path, String name) throws SkerryException;
 
   /// Returns the access ACL and the default ACL.
+  @Routed(NAMESPACE)
   FileAcls acl(String path) throws SkerryException;
 
   /// Returns the default ACL of a directory, if it has one.
@@ -75,11 +84,13 @@ public interface FileAttributes {
   /// @param entries the new ACL; empty removes the named entries and leaves the mode bits unchanged
   /// @throws SkerryException INVALID_ARGUMENT if the ACL is malformed; NOT_PERMITTED unless the
   ///   caller is the owner or an administrator
+  @Routed(NAMESPACE)
   void setAcl(String path, List<AclEntry> entries) throws SkerryException;
 
   /// Replaces the default ACL that new entries of a directory inherit. Fails like [#setAcl].
   ///
   /// @param entries the new ACL; empty removes it
+  @Routed(NAMESPACE)
   void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException;
 
   /// Applies exact attributes to existing files in order, hundreds per request. Each change is
@@ -87,5 +98,6 @@ public interface FileAttributes {
   ///
   /// @param changes pairs of a path and its attributes
   /// @return for each change, in input order, its failure or empty on success
+  @Routed(EACH_CHANGE)
   List<Optional<SkerryException>> setAll(List<Map.Entry<String, EntryAttributes>> changes);
 }

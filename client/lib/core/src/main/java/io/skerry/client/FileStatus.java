@@ -1,5 +1,11 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.OCTAL;
+import static io.skerry.proto.annotation.JsonFormat.OMITTED;
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+import static io.skerry.proto.annotation.JsonFormat.UNSIGNED;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.time.Instant;
@@ -46,11 +52,11 @@ public record FileStatus(
     String path,
     String name,
     FileType type,
-    int mode,
+    @JsonAs(OCTAL) int mode,
     String owner,
     String group,
-    int uid,
-    int gid,
+    @JsonAs(UNSIGNED) int uid,
+    @JsonAs(UNSIGNED) int gid,
     long size,
     int links,
     Instant atime,
@@ -58,18 +64,18 @@ public record FileStatus(
     Instant ctime,
     long version,
     Optional<String> linkTarget,
-    long inode,
+    @JsonAs(TEXT) long inode,
     long device,
     boolean hasAcl,
     boolean hasXattrs,
     long holeBytes,
-    long aclId,
+    @JsonAs(TEXT) long aclId,
     boolean fromUmask,
     boolean isPrivate,
     boolean hasShares,
     boolean movedByOther,
-    Optional<EntrySharing> sharing,
-    Optional<String> writer) {
+    @JsonAs(OMITTED) Optional<EntrySharing> sharing,
+    @JsonAs(OMITTED) Optional<String> writer) {
   /// Creates a status that is private if its mode is owner-only.
   public FileStatus(
       String path,

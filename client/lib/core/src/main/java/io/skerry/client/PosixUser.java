@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.UNSIGNED;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.transport.auth.Impersonation;
 import java.util.List;
 
@@ -8,7 +11,8 @@ import java.util.List;
 /// @param uid user ID, unsigned
 /// @param gid primary group ID, unsigned
 /// @param groups supplementary group IDs; only the first 512 are used
-public record PosixUser(int uid, int gid, List<Integer> groups) {
+public record PosixUser(
+    @JsonAs(UNSIGNED) int uid, @JsonAs(UNSIGNED) int gid, List<Integer> groups) {
   public PosixUser {
     groups = List.copyOf(groups.subList(0, Math.min(groups.size(), Impersonation.MAX_GROUPS)));
   }

@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.Optional;
 
@@ -14,7 +17,7 @@ import java.util.Optional;
 public record ShareStatus(
     String namespace,
     Optional<String> path,
-    long inode,
+    @JsonAs(TEXT) long inode,
     String grantee,
     NamespaceRole role,
     String grantor,

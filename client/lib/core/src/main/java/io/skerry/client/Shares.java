@@ -1,6 +1,10 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
@@ -21,6 +25,7 @@ public interface Shares {
   /// @param progress never called
   /// @throws SkerryException NOT_PERMITTED unless the caller is an administrator, an owner of the
   ///   namespace, or the directory's owner and the grantee has the role throughout the namespace
+  @Routed(NAMESPACE)
   ShareUpdate add(String path, String grantee, NamespaceRole role, LongConsumer progress)
       throws SkerryException;
 
@@ -31,13 +36,16 @@ public interface Shares {
   ///   the namespace or of the entry, or added the share; NOT_FOUND if there is no such share;
   ///   ACCESS_REMAINS if the share is gone but the grantee has access by other means, which the
   ///   message names
+  @Routed(NAMESPACE)
   ShareUpdate remove(ShareStatus share, LongConsumer progress) throws SkerryException;
 
   /// Lists the shares at, above and below a path, sorted by path. `/` selects all namespaces. Users
   /// who do not own a namespace see only the shares of directories that they can reach.
+  @Routed(NAMESPACE)
   List<ShareStatus> list(String path) throws SkerryException;
 
   /// Like [#list], without the shares below the path. Its cost does not depend on other shares.
+  @Routed(NAMESPACE)
   List<ShareStatus> covering(String path) throws SkerryException;
 
   /// Returns whether an entry or a directory above it has a share that the caller can see.
@@ -54,6 +62,7 @@ public interface Shares {
 
   /// Lists the shares of all namespaces that name the caller or one of the caller's groups, sorted
   /// by path.
+  @Routed(CLUSTER)
   List<ShareStatus> received() throws SkerryException;
 
   /// Creates a link with which anybody can read a file or a directory tree in the shared console.
@@ -70,20 +79,24 @@ public interface Shares {
   /// @throws SkerryException NOT_PERMITTED if the namespace forbids links, or unless the caller
   ///   owns the namespace, or is a writer and owns the target or a directory above it;
   ///   NOT_SUPPORTED if there is no shared console
+  @Routed(NAMESPACE)
   NewLink createLink(String path, Duration ttl, String password, String note)
       throws SkerryException;
 
   /// Returns why the caller could not create a link to a path; empty if it could.
+  @Routed(NAMESPACE)
   Optional<String> linkRefusal(String path) throws SkerryException;
 
   /// Lists the valid links at, above and below a path, sorted by path. `/` selects all namespaces.
   /// Users see their own, those into namespaces that they own, and those in directories that they
   /// can list.
+  @Routed(NAMESPACE)
   List<LinkStatus> links(String path) throws SkerryException;
 
   /// Returns the status of a file.
   ///
   /// @deprecated shares have no ACL entries to restore; use [FileSystem#stat]
   @Deprecated
+  @Routed(NAMESPACE)
   FileStatus reapply(String path, boolean keepMask) throws SkerryException;
 }

@@ -1,11 +1,16 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+import static io.skerry.proto.annotation.Route.LOCAL;
+import static io.skerry.proto.annotation.Route.PART;
+
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.Diagnostics;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
+import io.skerry.proto.annotation.Routed;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ServiceLoader;
@@ -37,38 +42,48 @@ public interface Skerry extends AutoCloseable {
   }
 
   /// Returns the file API.
+  @Routed(PART)
   FileSystem files();
 
   /// Returns the administration API.
+  @Routed(PART)
   ClusterAdmin cluster();
 
   /// Returns the API that explains the state of a server, namespace or file.
+  @Routed(PART)
   Diagnostics diagnostics();
 
   /// Returns when the client's access token expires or, if it uses none, its current certificate.
+  @Routed(LOCAL)
   Instant credentialsExpireAt();
 
   /// Renews the client's certificate now if it is due; see [IdentityRenewer#renewIfDue]. Only a
   /// program that closes its client within seconds needs to call this method.
   ///
   /// @return whether the certificate file was replaced
+  @Routed(CLUSTER)
   boolean renewCertificateIfDue() throws IOException;
 
   /// Returns whether a call has outlasted the call timeout and is still retrying; see
   /// [ClientConfig#withHardRetries].
+  @Routed(LOCAL)
   boolean isWaitingForCluster();
 
   /// Returns the file data transferred so far, per storage node.
+  @Routed(LOCAL)
   TransferStatistics statistics();
 
   /// Returns the counters of the metadata cache.
+  @Routed(LOCAL)
   MetadataCacheStatistics metadataCache();
 
   /// Returns the counters of the on-disk content cache.
+  @Routed(LOCAL)
   ContentCacheStatistics contentCache();
 
   /// Closes all sessions and connections. Blocks for at most about two seconds, plus up to ten if
   /// it has to update the identity files after a CA rotation.
   @Override
+  @Routed(LOCAL)
   void close();
 }

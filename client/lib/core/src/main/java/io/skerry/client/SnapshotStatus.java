@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.SnapshotSource;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,7 +24,7 @@ public record SnapshotStatus(
     String creator,
     Optional<Instant> lockedUntil,
     Optional<SnapshotSource> schedule,
-    long lastInode) {
+    @JsonAs(TEXT) long lastInode) {
   /// Returns the path of its read-only root directory.
   public String path() {
     return '/' + namespace + "/.snapshots/" + name;

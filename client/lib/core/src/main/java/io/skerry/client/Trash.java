@@ -1,6 +1,9 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +22,7 @@ public interface Trash {
 
   /// Like [#list(String)], but only the entries whose [TrashedFile#id] is below `before`, which
   /// must be positive. Older entries have lower IDs.
+  @Routed(NAMESPACE)
   Iterable<TrashedFile> list(String path, long before) throws SkerryException;
 
   /// Restores an entry to its original path. A directory is restored with the subtree it had when
@@ -26,15 +30,18 @@ public interface Trash {
   ///
   /// @throws SkerryException ALREADY_EXISTS if the path is in use; NOT_FOUND if the entry is no
   ///   longer in the trash
+  @Routed(NAMESPACE)
   FileStatus restore(TrashedFile file) throws SkerryException;
 
   /// Like [#restore(TrashedFile)], but to another path in the same namespace.
+  @Routed(NAMESPACE)
   FileStatus restore(TrashedFile file, String target) throws SkerryException;
 
   /// Like [#restore(TrashedFile)] for entries of one namespace, in order and hundreds per request.
   /// Each entry fails alone.
   ///
   /// @return for each entry, its failure if it had one
+  @Routed(NAMESPACE)
   List<Optional<SkerryException>> restoreAll(String namespace, List<TrashedFile> files)
       throws SkerryException;
 
@@ -42,10 +49,12 @@ public interface Trash {
   /// caller may not delete.
   ///
   /// @return the number of entries deleted
+  @Routed(NAMESPACE)
   long purge(String namespace, List<TrashedFile> files) throws SkerryException;
 
   /// Like [#purge], for all entries deleted at or below a path. Not atomic.
   ///
   /// @return the number of entries deleted
+  @Routed(NAMESPACE)
   long empty(String path) throws SkerryException;
 }

@@ -1,5 +1,8 @@
 package io.skerry.client;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Instant;
 
 /// A deleted file or directory tree in the [Trash].
@@ -15,10 +18,10 @@ import java.time.Instant;
 ///   `path`
 public record TrashedFile(
     String namespace,
-    long id,
+    @JsonAs(TEXT) long id,
     String path,
     FileStatus status,
     Instant removedAt,
     String removedBy,
-    long parent,
+    @JsonAs(TEXT) long parent,
     boolean parentExists) {}

@@ -1,20 +1,15 @@
 package io.skerry.json;
 
-import io.skerry.client.AclEntry;
-import io.skerry.client.FileStatus;
-import io.skerry.client.TrashedFile;
+import io.skerry.proto.annotation.JsonAs;
+import io.skerry.proto.annotation.JsonFormat;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// A record component with its JSON key and format.
-record Property(String key, Method accessor, Format format) {
-  /// Can exceed 2^53, which JavaScript and some versions of `jq` would round.
-  private static final Set<String> WIDE_IDS =
-      Set.of("inode", "parent", "lastInode", "aclId", "instance", "incarnation");
+record Property(String key, Method accessor, JsonFormat format) {
 
   private static final ClassValue<List<Property>> BY_TYPE =
       new ClassValue<>() {
@@ -22,26 +17,18 @@ record Property(String key, Method accessor, Format format) {
         protected List<Property> computeValue(Class<?> type) {
           List<Property> properties = new ArrayList<>();
           for (RecordComponent component : type.getRecordComponents()) {
-            if (type == FileStatus.class
-                && Set.of("sharing", "writer").contains(component.getName())) {
-              continue; // only for mirrors
+            JsonAs declared = component.getAnnotation(JsonAs.class);
+            JsonFormat format = declared == null ? JsonFormat.PLAIN : declared.value();
+            if (format == JsonFormat.OMITTED) {
+              continue;
             }
             Method accessor = component.getAccessor();
             accessor.setAccessible(true); // front ends keep their own records private
-            properties.add(new Property(key(component), accessor, format(component)));
+            properties.add(new Property(key(component), accessor, format));
           }
           return List.copyOf(properties);
         }
       };
-
-  /// How a number is written if its Java type does not say so.
-  enum Format {
-    PLAIN,
-    UNSIGNED,
-    OCTAL,
-    PERMISSIONS,
-    TEXT
-  }
 
   /// Returns the properties of a record class in the order of its components.
   static List<Property> of(Class<?> type) {
@@ -55,21 +42,6 @@ record Property(String key, Method accessor, Format format) {
     return duration ? component.getName().concat("Millis") : component.getName();
   }
 
-  private static Format format(RecordComponent component) {
-    String name = component.getName();
-    Class<?> owner = component.getDeclaringRecord();
-    if (component.getType() == int.class) {
-      return switch (name) {
-        case "uid", "gid" -> Format.UNSIGNED;
-        case "mode" -> Format.OCTAL;
-        case "permissions" -> owner == AclEntry.class ? Format.PERMISSIONS : Format.PLAIN;
-        default -> Format.PLAIN;
-      };
-    }
-    boolean wide = WIDE_IDS.contains(name) || (owner == TrashedFile.class && name.equals("id"));
-    return component.getType() == long.class && wide ? Format.TEXT : Format.PLAIN;
-  }
-
   /// Returns the value to write.
   Object read(Record record) {
     Object value;
@@ -79,7 +51,7 @@ record Property(String key, Method accessor, Format format) {
       throw new IllegalStateException("cannot read " + accessor, e);
     }
     return switch (format) {
-      case PLAIN -> value;
+      case PLAIN, OMITTED -> value;
       case UNSIGNED -> Integer.toUnsignedLong((Integer) value);
       case OCTAL -> octal((Integer) value);
       case PERMISSIONS -> letters((Integer) value);

@@ -8,6 +8,8 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.admin.CredentialStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.UserGroup;
+import io.skerry.proto.annotation.JsonAs;
+import io.skerry.proto.annotation.JsonFormat;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Role;
@@ -29,7 +31,8 @@ class JsonTest {
 
   private record Times(Instant at, Duration lag, Optional<Duration> age) {}
 
-  private record Entry(int mode, long inode, long size) {}
+  private record Entry(
+      @JsonAs(JsonFormat.OCTAL) int mode, @JsonAs(JsonFormat.TEXT) long inode, long size) {}
 
   private static void assertJson(String expected, Object value) {
     assertEquals(expected.replace('\'', '"'), Json.text(value));

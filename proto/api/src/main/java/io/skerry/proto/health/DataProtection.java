@@ -1,5 +1,8 @@
 package io.skerry.proto.health;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.Units;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +30,8 @@ public record DataProtection(
   /// @param store the name of the store
   /// @param created the backup contains all changes that were made before this time
   /// @param age the time since then, by the cluster's clock
-  public record CompleteBackup(long id, String store, Instant created, Duration age) {}
+  public record CompleteBackup(
+      @JsonAs(PLAIN) long id, String store, Instant created, Duration age) {}
 
   /// Describes the last backup, what would be lost and what to run, in one line each.
   public List<String> lines() {

@@ -1,5 +1,8 @@
 package io.skerry.proto.types;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.nio.ByteBuffer;
 
 /// A storage node's confirmation that it has stored a chunk durably. Its {@link #canonicalBytes}
@@ -10,7 +13,7 @@ import java.nio.ByteBuffer;
 /// @param forwardedDigest digest of the stored blocks if another storage node forwarded the write,
 ///   otherwise `NONE`
 public record ChunkReceipt(
-    long incarnation,
+    @JsonAs(TEXT) long incarnation,
     int pg,
     int epoch,
     int node,

@@ -1,5 +1,8 @@
 package io.skerry.proto.types;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Instant;
 
 /// A snapshot that belongs to a mirror link. Immutable and thread-safe.
@@ -12,7 +15,7 @@ public record MirrorRecoveryPoint(String snapshot, Instant sourceTime, FeedPosit
   ///
   /// @param cluster the cluster ID; empty if the position is unknown
   /// @param incarnation changes when the cluster is restored from a backup
-  public record FeedPosition(String cluster, long incarnation, long sequence) {}
+  public record FeedPosition(String cluster, @JsonAs(TEXT) long incarnation, long sequence) {}
 
   /// Creates a recovery point whose feed position is unknown.
   public MirrorRecoveryPoint(String snapshot, Instant sourceTime) {

@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,7 +22,7 @@ import java.util.Optional;
 /// @param remainingBytes for an unfinished backup, the file data that its store lacks; otherwise 0
 /// @param problem why an unfinished backup to a store is making no progress
 public record BackupStatus(
-    long id,
+    @JsonAs(PLAIN) long id,
     Instant created,
     Optional<Instant> expires,
     String createdBy,

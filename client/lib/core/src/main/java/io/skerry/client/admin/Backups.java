@@ -1,6 +1,9 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ public interface Backups {
   /// @throws SkerryException NOT_FOUND if there is no such store; NOT_PERMITTED if a namespace's
   ///   sites exclude the store, or a restore is not finalized
   /// @throws IllegalArgumentException if `retention` is out of range
+  @Routed(CLUSTER)
   BackupStatus begin(String store, Duration retention) throws SkerryException;
 
   /// Waits until a backup is complete, or has had a [BackupStatus#problem] for `problemLimit`.
@@ -31,6 +35,7 @@ public interface Backups {
   /// @param onProgress called several times a second
   /// @return the last status
   /// @throws SkerryException NOT_FOUND if the backup is released
+  @Routed(CLUSTER)
   BackupStatus await(long id, Duration problemLimit, Consumer<BackupStatus> onProgress)
       throws SkerryException;
 
@@ -41,6 +46,7 @@ public interface Backups {
   /// @param onProgress called several times a second
   /// @throws SkerryException NOT_FOUND if there is no such backup; INVALID_ARGUMENT if it is not a
   ///   complete backup in a store; UNAVAILABLE if the store cannot be read
+  @Routed(CLUSTER)
   BackupVerification verify(long id, boolean quick, Consumer<BackupVerification> onProgress)
       throws SkerryException;
 
@@ -53,6 +59,7 @@ public interface Backups {
   /// @param retention how long to retain the data, at most ten years; zero for 30 days
   /// @throws IOException if a request fails or the file cannot be written
   /// @throws IllegalArgumentException if `retention` is out of range
+  @Routed(CLUSTER)
   BackupStatus create(Path file, Duration retention) throws IOException;
 
   /// Like [#create(Path, Duration)], but writes to a stream, which it flushes and leaves open. The
@@ -79,32 +86,39 @@ public interface Backups {
   record Streamed(BackupStatus backup, long bytes) {}
 
   /// Returns the backups for which data is retained, oldest first.
+  @Routed(CLUSTER)
   List<BackupStatus> list() throws SkerryException;
 
   /// Returns the bytes of deleted data retained for backups, before replication.
+  @Routed(CLUSTER)
   long retainedBytes() throws SkerryException;
 
   /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
   /// longer be restored from it. A backup in a store is deleted, or cancelled if it is unfinished.
   ///
   /// @throws SkerryException UNCONFIRMED if it is the last complete backup in a store
+  @Routed(CLUSTER)
   void release(long id) throws SkerryException;
 
   /// Like [#release(long)].
   ///
   /// @param confirmed whether to delete even the last complete backup
+  @Routed(CLUSTER)
   void release(long id, boolean confirmed) throws SkerryException;
 
   /// Returns the schedule, or [BackupSchedule#OFF].
+  @Routed(CLUSTER)
   BackupSchedule schedule() throws SkerryException;
 
   /// Replaces the schedule. Surplus backups are released when the next scheduled one is complete.
   ///
   /// @throws SkerryException INVALID_ARGUMENT if a value is out of range, or the schedule is
   ///   enabled and has no store
+  @Routed(CLUSTER)
   void setSchedule(BackupSchedule schedule) throws SkerryException;
 
   /// Like [#setSchedule], for backups without file data in the server's `backupDir`.
+  @Routed(CLUSTER)
   void setMetadataSchedule(Duration every, int keep) throws SkerryException;
 
   /// Confirms a restore. The cluster takes over its external stores from the original, and then
@@ -112,11 +126,13 @@ public interface Backups {
   ///
   /// @throws SkerryException if the cluster was not restored, or a store is unavailable or
   ///   read-only; nothing is deleted then
+  @Routed(CLUSTER)
   void finalizeRestore() throws SkerryException;
 
   /// Returns the IDs of the backups that [#finalizeRestore] would delete, by the name of their
   /// store.
   ///
   /// @throws SkerryException if a store is unavailable or read-only
+  @Routed(CLUSTER)
   Map<String, List<Long>> backupsDeletedByFinalizing() throws SkerryException;
 }

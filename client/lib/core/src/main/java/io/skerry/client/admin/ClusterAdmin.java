@@ -1,6 +1,12 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+import static io.skerry.proto.annotation.Route.HOME;
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+import static io.skerry.proto.annotation.Route.PART;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Job;
@@ -22,41 +28,53 @@ import java.util.function.Consumer;
 /// be determined.
 public interface ClusterAdmin {
   /// Returns the backup API.
+  @Routed(PART)
   Backups backups();
 
   /// Returns the API for external stores.
+  @Routed(PART)
   Stores stores();
 
   /// Returns the identity provider's administration.
+  @Routed(PART)
   SignOn signOn();
 
   /// Returns the key management API.
+  @Routed(PART)
   Keys keys();
 
   /// Returns the API for access tokens, devices and S3 keys.
+  @Routed(PART)
   Credentials credentials();
 
   /// Searches the audit logs of all metadata servers. Requires the admin role.
   ///
   /// @param limit the number of records; exceeded only to include all that have the same time
+  @Routed(CLUSTER)
   AuditPage searchAudit(AuditQuery query, int limit) throws SkerryException;
 
   /// Returns the API for connected clients and their load.
+  @Routed(PART)
   Clients clients();
 
   /// Returns the record of sync jobs.
+  @Routed(PART)
   SyncJobs syncJobs();
 
   /// Returns the operations on mirror links.
+  @Routed(PART)
   Mirrors mirrors();
 
   /// Returns what this cluster and its mirror partners know about each other.
+  @Routed(PART)
   Partners partners();
 
   /// Returns the operations that carry accounts and policy over mirror links.
+  @Routed(PART)
   MirroredAccess mirroredAccess();
 
   /// Returns the operations that follow a rollback of the servers' disks.
+  @Routed(PART)
   Rollbacks rollbacks();
 
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
@@ -65,6 +83,7 @@ public interface ClusterAdmin {
   ///
   /// @param onFinding called on the calling thread as findings arrive
   /// @return the number of rows scanned
+  @Routed(CLUSTER)
   long fsck(Consumer<FsckFinding> onFinding) throws SkerryException;
 
   /// Reports files with data that is only on nodes that are down or has no intact replica. Reads no
@@ -74,12 +93,15 @@ public interface ClusterAdmin {
   /// @param assumedDown additional storage nodes to treat as down: node names or `site/SITE`
   /// @param onFinding called for each path of an affected file
   /// @return the number of rows scanned
+  @Routed(CLUSTER)
   long fsckData(List<String> assumedDown, Consumer<FsckFinding> onFinding) throws SkerryException;
 
   /// Returns the nodes, metadata groups and placement groups.
+  @Routed(CLUSTER)
   ClusterDescription describe() throws SkerryException;
 
   /// Returns the current health status and problems.
+  @Routed(CLUSTER)
   HealthReport health() throws SkerryException;
 
   /// Asks all metadata servers in parallel which groups have a quorum. Needs no leader. Returns as
@@ -88,9 +110,11 @@ public interface ClusterAdmin {
   /// @param timeout how long to wait if no server is reachable; a server that accepts the
   ///   connection but is slow or starting gets the call timeout
   /// @throws SkerryException UNAUTHENTICATED if the certificate is rejected; an outage is no error
+  @Routed(CLUSTER)
   QuorumReport quorum(Duration timeout) throws SkerryException;
 
   /// Creates a namespace. Fails with ALREADY_EXISTS if the name is in use.
+  @Routed(CLUSTER)
   NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException;
 
   /// Changes settings of a namespace atomically: either all of them change or none. Data movement
@@ -110,6 +134,7 @@ public interface ClusterAdmin {
   /// [NamespaceStatus#relocation] shows the progress after a change of replicas or sites.
   ///
   /// @return the first namespace; the settings of the others may take effect slightly later
+  @Routed(NAMESPACE)
   NamespaceStatus updateNamespace(List<String> names, NamespaceSettings changes)
       throws SkerryException;
 
@@ -118,11 +143,13 @@ public interface ClusterAdmin {
   /// stay available, but clones stop sharing the rewritten data.
   ///
   /// @return an upper bound on the bytes to rewrite; 0 if there are none
+  @Routed(CLUSTER)
   long startTranscode(String namespace) throws SkerryException;
 
   /// Stops transcoding and leaves the remaining data unchanged.
   ///
   /// @return the bytes remaining at the last count; 0 if no transcode was running
+  @Routed(CLUSTER)
   long stopTranscode(String namespace) throws SkerryException;
 
   /// Sets a grantee's role in a namespace. Namespace owners may also call this. A user has the
@@ -130,10 +157,12 @@ public interface ClusterAdmin {
   /// within a minute, even for open files, but locks remain until their session ends.
   ///
   /// @param grantee `everybody`, `user:NAME` or `group:NAME`
+  @Routed(NAMESPACE)
   NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException;
 
   /// Reports what deleting a namespace would destroy. Requires the admin role.
+  @Routed(CLUSTER)
   NamespaceContents inspectNamespace(String name) throws SkerryException;
 
   /// Irreversibly deletes a namespace with its keys and grants, and revokes the credentials that
@@ -149,9 +178,11 @@ public interface ClusterAdmin {
 
   /// Like [#deleteNamespace(String, boolean)], but never deletes a newer namespace of the same
   /// name. Succeeds if the inspected namespace is already deleted, so it is safe to repeat.
+  @Routed(CLUSTER)
   void deleteNamespace(NamespaceContents inspected, boolean recursive) throws SkerryException;
 
   /// Lists the namespaces.
+  @Routed(CLUSTER)
   List<NamespaceStatus> namespaces() throws SkerryException;
 
   /// Returns one element of [#namespaces].
@@ -170,6 +201,7 @@ public interface ClusterAdmin {
   /// Revokes all devices, tokens and S3 keys of a user, effective within a minute. The account and
   /// its files remain, and the user can join again with a new token. Callers cannot revoke
   /// themselves.
+  @Routed(CLUSTER)
   UserAccount revokeUser(String name) throws SkerryException;
 
   /// Creates a user.
@@ -177,16 +209,19 @@ public interface ClusterAdmin {
   /// @param uid the user ID; 0 assigns one that no account has had and no file mentions
   /// @param groups names of supplementary groups
   /// @throws SkerryException ALREADY_EXISTS if the user exists
+  @Routed(CLUSTER)
   UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException;
 
   /// Sets the uids that a user may impersonate in file operations, as a multi-user mount does.
   /// Takes effect immediately. Uid 0 cannot be impersonated.
   ///
   /// @param ranges replaces the previous ranges; empty disables impersonation
+  @Routed(CLUSTER)
   UserAccount setImpersonation(String name, List<IdRange> ranges) throws SkerryException;
 
   /// Replaces a user's supplementary groups. Takes effect within a minute, without reconnecting.
   /// Locks and files open for writing remain usable until they are closed or the user is revoked.
+  @Routed(CLUSTER)
   UserAccount setUserGroups(String name, List<String> groups) throws SkerryException;
 
   /// Deletes a user with all credentials, sessions, grants and sync job reports, effective within a
@@ -194,9 +229,11 @@ public interface ClusterAdmin {
   /// uid, which is never assigned again automatically.
   ///
   /// @throws SkerryException NOT_PERMITTED if the user is the caller or a namespace's only owner
+  @Routed(CLUSTER)
   void deleteUser(String name) throws SkerryException;
 
   /// Lists the users.
+  @Routed(CLUSTER)
   List<UserAccount> users() throws SkerryException;
 
   /// Returns the user with this name, if there is one.
@@ -253,6 +290,7 @@ public interface ClusterAdmin {
   ///
   /// @throws SkerryException ALREADY_EXISTS if another user has the uid; NOT_PERMITTED for the
   ///   caller and the first administrator
+  @Routed(CLUSTER)
   Reassigned setUid(String name, int uid) throws SkerryException;
 
   /// Gives a user the files, ACL entries, roles, shares, bucket names, trash and history of another
@@ -260,12 +298,14 @@ public interface ClusterAdmin {
   /// failure. It takes time in proportion to the files of the cluster.
   ///
   /// @param from the name of a present or deleted user, or a decimal uid
+  @Routed(CLUSTER)
   Reassigned transferFiles(String from, String to) throws SkerryException;
 
   /// Creates a user group.
   ///
   /// @param gid the group ID; 0 assigns one that no account has had and no file mentions
   /// @throws SkerryException ALREADY_EXISTS if the group exists
+  @Routed(CLUSTER)
   UserGroup createGroup(String name, int gid) throws SkerryException;
 
   /// Deletes a user group that has no members; see [#deleteGroup(String, boolean)].
@@ -278,6 +318,7 @@ public interface ClusterAdmin {
   ///
   /// @throws SkerryException NOT_PERMITTED if it is a primary group, if it has members and
   ///   `removeMembers` is false, or if a namespace would lose its last owner
+  @Routed(CLUSTER)
   void deleteGroup(String name, boolean removeMembers) throws SkerryException;
 
   /// Returns the user group with this name, if there is one.
@@ -286,6 +327,7 @@ public interface ClusterAdmin {
   }
 
   /// Lists the user groups.
+  @Routed(CLUSTER)
   List<UserGroup> groups() throws SkerryException;
 
   /// Creates a single-use join token for a user, a gateway or a new server; see `JoinClient`. A
@@ -297,6 +339,7 @@ public interface ClusterAdmin {
   /// @param ttl validity period; zero for the default of one hour
   /// @return the token, which is a secret
   /// @throws SkerryException ALREADY_EXISTS if the token is for a server and one has that name
+  @Routed(CLUSTER)
   String createJoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException;
 
@@ -304,11 +347,13 @@ public interface ClusterAdmin {
   ///
   /// @param note describes the device; empty for its host name
   /// @param scope restricts the device; must be full unless the role is `USER`
+  @Routed(CLUSTER)
   String createDeviceToken(Role role, String name, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
 
   /// Like [#createJoinToken], but also for an existing server that needs a new certificate. Any
   /// machine that redeems the token obtains that server's identity.
+  @Routed(CLUSTER)
   String createRejoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException;
 
@@ -324,30 +369,36 @@ public interface ClusterAdmin {
   }
 
   /// Like [#createAccessToken(String, String, Duration)], but restricted to `scope`.
+  @Routed(CLUSTER)
   NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
 
   /// Starts moving a storage node's data to other nodes. The node keeps serving in the meantime.
   ///
   /// @return the number of placement groups that it still belongs to
+  @Routed(CLUSTER)
   int drainNode(String name) throws SkerryException;
 
   /// Puts a storage node into maintenance, during which its data is not re-replicated even if it is
   /// down. Fails if a chunk on the node already lacks another replica.
   ///
   /// @param duration from one minute to 7 days, starting now
+  @Routed(CLUSTER)
   void startNodeMaintenance(String name, Duration duration) throws SkerryException;
 
   /// Makes a metadata server a voter or a learner. A learner serves reads at its site and is not
   /// part of the quorum. Fails if too few voters would remain.
+  @Routed(CLUSTER)
   void setNodeVote(String name, boolean voter) throws SkerryException;
 
   /// Lists the background jobs.
+  @Routed(CLUSTER)
   List<BackgroundJob> jobs() throws SkerryException;
 
   /// Pauses a background job, which resumes automatically.
   ///
   /// @param duration at most 7 days, starting now; zero resumes the job immediately
+  @Routed(CLUSTER)
   void pauseJob(Job job, Duration duration) throws SkerryException;
 
   /// Revokes all certificates issued so far to a storage node or worker. The node keeps its data
@@ -355,9 +406,11 @@ public interface ClusterAdmin {
   ///
   /// A server of any role that has never sent a heartbeat loses its join tokens, and is removed if
   /// it has used one. A metadata server that has sent a heartbeat loses only its unused tokens.
+  @Routed(CLUSTER)
   NodeRevocation revokeNode(String name) throws SkerryException;
 
   /// Cancels a drain or ends maintenance.
+  @Routed(CLUSTER)
   void resumeNode(String name) throws SkerryException;
 
   /// Permanently removes a node. Fails if its data is still needed. For a metadata server, waits
@@ -366,9 +419,11 @@ public interface ClusterAdmin {
   /// @param lost whether the node is permanently down; removal still fails if it has the last
   ///   replica of a chunk
   /// @throws SkerryException UNAVAILABLE if the removal is still in progress after a minute
+  @Routed(CLUSTER)
   void removeNode(String name, boolean lost) throws SkerryException;
 
   /// Returns the account that the caller is authenticated as.
+  @Routed(CLUSTER)
   UserAccount whoAmI() throws SkerryException;
 
   /// Issues a new 90-day certificate for the caller's identity and key. Any user may call this;
@@ -378,14 +433,17 @@ public interface ClusterAdmin {
   /// @throws SkerryException UNAUTHENTICATED if the current certificate has expired or was revoked;
   ///   ROLE_REFUSED if it is short-lived, as for an access token; NOT_PERMITTED if it is less than
   ///   a day old
+  @Routed(HOME)
   String renewCertificate() throws SkerryException;
 
   /// Returns the format levels of the cluster and its servers, and the version of each server.
+  @Routed(CLUSTER)
   UpgradeStatus upgradeStatus() throws SkerryException;
 
   /// Irreversibly raises the cluster to the newest format level, which excludes older server
   /// versions.
   ///
   /// @throws SkerryException NOT_PERMITTED unless every server responds and supports that level
+  @Routed(CLUSTER)
   UpgradeStatus finalizeUpgrade() throws SkerryException;
 }

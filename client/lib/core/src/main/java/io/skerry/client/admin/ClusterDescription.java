@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.NodeState;
@@ -21,7 +24,7 @@ import java.util.OptionalInt;
 /// @param mapVersion version of the cluster map
 public record ClusterDescription(
     String cluster,
-    long incarnation,
+    @JsonAs(TEXT) long incarnation,
     List<MetadataGroup> groups,
     List<Node> nodes,
     List<PlacementGroup> placementGroups,

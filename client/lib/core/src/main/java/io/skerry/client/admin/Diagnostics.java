@@ -1,6 +1,10 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.health.Subject;
 import java.util.Optional;
 
@@ -12,11 +16,13 @@ public interface Diagnostics {
   /// @return empty if there is no such subject; a job or a subject without an ID exists only while
   ///   it has a problem
   /// @throws SkerryException as [#diagnoseFile] if the subject is a file
+  @Routed(CLUSTER)
   Optional<Diagnosis> diagnose(Subject subject) throws SkerryException;
 
   /// Diagnoses a file, directory or symbolic link, which is not followed.
   ///
   /// @param path an absolute path within a namespace
   /// @throws SkerryException NOT_FOUND if it does not exist; INVALID_ARGUMENT if it is `/`
+  @Routed(NAMESPACE)
   Diagnosis diagnoseFile(String path) throws SkerryException;
 }

@@ -1,5 +1,9 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
+
 /// Usage and limits of a directory tree with a quota.
 ///
 /// @param name the directory's name in its parent; empty if it was removed
@@ -11,7 +15,7 @@ package io.skerry.client.admin;
 /// @param scanning whether the initial quota scan is still running, so that usage is underreported
 public record DirectoryQuotaStatus(
     String name,
-    long inode,
+    @JsonAs(TEXT) long inode,
     long contentBytes,
     long inodes,
     long quotaBytes,

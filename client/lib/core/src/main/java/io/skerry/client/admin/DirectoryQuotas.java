@@ -1,6 +1,9 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.Optional;
 
 /// Quotas on directory trees. They are enforced with every change and cannot be overshot. Deleted
@@ -10,6 +13,7 @@ import java.util.Optional;
 /// fails with CROSS_NAMESPACE (`EXDEV`). A tree whose root has its own quota can be moved anywhere.
 public interface DirectoryQuotas {
   /// Returns the innermost directory quota that applies to a path, if any.
+  @Routed(NAMESPACE)
   Optional<DirectoryQuotaStatus> lookup(String path) throws SkerryException;
 
   /// Sets a directory's quota. Requires the admin role. Existing data is unaffected even if it
@@ -19,5 +23,6 @@ public interface DirectoryQuotas {
   ///   quota is first scanned in the background; see [DirectoryQuotaStatus#scanning].
   /// @param bytes limit on the logical size of all files; 0 for unlimited
   /// @param inodes limit on the number of inodes; 0 for unlimited
+  @Routed(NAMESPACE)
   void set(String directory, long bytes, long inodes) throws SkerryException;
 }

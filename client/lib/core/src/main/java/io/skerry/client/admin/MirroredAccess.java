@@ -1,6 +1,11 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+import static io.skerry.proto.annotation.Route.CLUSTER;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.JsonAs;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.AccountId;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +42,7 @@ public interface MirroredAccess {
   /// Returns the document of this side.
   ///
   /// @throws SkerryException VERSION_CONFLICT if the side is neither a source nor failing back
+  @Routed(CLUSTER)
   Document export(String namespace, String id, Selection selection) throws SkerryException;
 
   /// Applies the partner's document. Idempotent. During a failback, the primary merges the former
@@ -46,25 +52,29 @@ public interface MirroredAccess {
   ///   mirror identity may give any only while it is pairing
   /// @throws SkerryException VERSION_CONFLICT if the document is outdated, or does not suit this
   ///   side's role
+  @Routed(CLUSTER)
   Imported apply(String namespace, String id, Document document, Set<String> merge)
       throws SkerryException;
 
   /// How much of the partner's withdrawal log a side has. Only servers interpret it.
-  record Received(long timeline, long sequence) {}
+  record Received(@JsonAs(PLAIN) long timeline, long sequence) {}
 
   /// Returns the next page of this side's withdrawal log, signed and encrypted for the partner.
   ///
   /// @return no bytes if the partner has all entries
+  @Routed(CLUSTER)
   byte[] exportWithdrawals(String namespace, String id, Received received) throws SkerryException;
 
   /// Applies a page of the partner's withdrawal log, unless it has no bytes. Idempotent.
   ///
   /// @return empty if this side takes no withdrawals from the link
   /// @throws SkerryException VERSION_CONFLICT if the page is encrypted for a replaced key
+  @Routed(CLUSTER)
   Optional<Received> importWithdrawals(String namespace, String id, byte[] page)
       throws SkerryException;
 
   /// Lists the uids and gids that are taken in this cluster, for `AccountIdMap`.
+  @Routed(CLUSTER)
   List<AccountId> accountIds(String namespace, String id) throws SkerryException;
 
   /// Makes this cluster the home of the accounts that came from a lost site. They and their
@@ -74,5 +84,6 @@ public interface MirroredAccess {
   /// @return the names of the users
   /// @throws SkerryException NOT_FOUND if no account came from that site; NOT_PERMITTED while it is
   ///   a partner, one of its namespaces is a replica here, or its identity provider is not set up
+  @Routed(CLUSTER)
   List<String> adoptAccounts(String site) throws SkerryException;
 }

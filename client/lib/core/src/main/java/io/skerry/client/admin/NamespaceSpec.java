@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.OCTAL;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.NamespaceRole;
@@ -22,7 +25,7 @@ public record NamespaceSpec(
     String name,
     String owner,
     String group,
-    int mode,
+    @JsonAs(OCTAL) int mode,
     int blockBytes,
     int chunkBytes,
     NamespaceSettings settings,

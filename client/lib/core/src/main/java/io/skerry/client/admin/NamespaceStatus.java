@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.OCTAL;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.DataMovement;
 import io.skerry.proto.settings.NamespaceSetting;
@@ -36,7 +39,7 @@ public record NamespaceStatus(
     String name,
     String owner,
     String group,
-    int mode,
+    @JsonAs(OCTAL) int mode,
     int metadataGroup,
     int blockBytes,
     int chunkBytes,

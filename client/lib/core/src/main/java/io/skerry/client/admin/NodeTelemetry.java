@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +20,7 @@ import java.util.Optional;
 /// @param requests a metadata server's file system requests
 /// @param disks a storage node's disks; at most 128
 public record NodeTelemetry(
-    long instance,
+    @JsonAs(TEXT) long instance,
     Duration uptime,
     long readBytes,
     long writtenBytes,

@@ -1,6 +1,9 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.SyncJobStatus;
 import java.util.List;
 
@@ -13,9 +16,11 @@ public interface SyncJobs {
   ///
   /// @throws SkerryException INVALID_ARGUMENT if a field is out of range; QUOTA_EXCEEDED if the
   ///   caller has 100 other jobs or reports too often
+  @Routed(CLUSTER)
   void report(SyncJobStatus status) throws SkerryException;
 
   /// Lists the caller's jobs, or those of all users for an administrator, by user and ID.
+  @Routed(CLUSTER)
   List<ReportedSyncJob> list() throws SkerryException;
 
   /// Removes the record of one of the caller's jobs; see [#remove(String, String)].
@@ -27,5 +32,6 @@ public interface SyncJobs {
   ///
   /// @param user empty for the caller; only administrators may name another user
   /// @throws SkerryException NOT_FOUND if the user has no job with this ID
+  @Routed(CLUSTER)
   void remove(String user, String id) throws SkerryException;
 }

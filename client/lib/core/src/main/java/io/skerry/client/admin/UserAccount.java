@@ -1,5 +1,8 @@
 package io.skerry.client.admin;
 
+import static io.skerry.proto.annotation.JsonFormat.UNSIGNED;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.util.List;
@@ -20,9 +23,9 @@ import java.util.Optional;
 /// @param homeSite the site from which a mirror link imported the account; empty for a local one
 public record UserAccount(
     String name,
-    int uid,
+    @JsonAs(UNSIGNED) int uid,
     String group,
-    int gid,
+    @JsonAs(UNSIGNED) int gid,
     List<String> groups,
     Optional<Role> role,
     Optional<Instant> lastActive,

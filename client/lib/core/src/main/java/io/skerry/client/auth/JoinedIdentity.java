@@ -1,5 +1,8 @@
 package io.skerry.client.auth;
 
+import static io.skerry.proto.annotation.JsonFormat.TEXT;
+
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.Secret;
 import java.util.Collections;
@@ -33,7 +36,10 @@ public record JoinedIdentity(
   /// @param servers the existing metadata servers
   /// @param settings values that must match on all metadata servers, by configuration key
   public record BootstrapConfig(
-      long incarnation, int dataGroups, List<Server> servers, Map<String, String> settings) {
+      @JsonAs(TEXT) long incarnation,
+      int dataGroups,
+      List<Server> servers,
+      Map<String, String> settings) {
     public BootstrapConfig {
       servers = List.copyOf(servers);
       settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));

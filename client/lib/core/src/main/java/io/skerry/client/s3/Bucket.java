@@ -1,6 +1,9 @@
 package io.skerry.client.s3;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +26,7 @@ public interface Bucket {
   interface Source {
     /// Returns the bucket at an absolute path, without sending a request. A final symbolic link is
     /// not followed.
+    @Routed(NAMESPACE)
     Bucket at(String directory) throws SkerryException;
   }
 

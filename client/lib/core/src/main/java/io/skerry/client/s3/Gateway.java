@@ -1,7 +1,12 @@
 package io.skerry.client.s3;
 
+import static io.skerry.proto.annotation.Route.CLUSTER;
+import static io.skerry.proto.annotation.Route.PART;
+
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Route;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.BucketNamespace;
 import io.skerry.proto.types.Secret;
 import io.skerry.proto.types.TemporaryKey;
@@ -26,9 +31,11 @@ public interface Gateway {
   ///
   /// @throws SkerryException NOT_PERMITTED if the root of an existing namespace is not sticky, or
   ///   this identity belongs to a shared console
+  @Routed(CLUSTER)
   void register(String endpoint) throws SkerryException;
 
   /// Like [#register(String)], with the self-signed certificate that clients must trust, in PEM.
+  @Routed(CLUSTER)
   void register(String endpoint, String certificate) throws SkerryException;
 
   /// Has the root leader verify a signature.
@@ -36,6 +43,7 @@ public interface Gateway {
   /// @throws SkerryException NOT_FOUND if the key is unknown, revoked or expired; TOKEN_REFUSED if
   ///   the signature does not match; INVALID_ARGUMENT if the scope is malformed or for another
   ///   service, or if the signed request cannot have been valid within a day of now
+  @Routed(CLUSTER)
   Login authenticate(Proof proof) throws SkerryException;
 
   /// Has the root leader exchange the OIDC token of a workload for a temporary key.
@@ -43,6 +51,7 @@ public interface Gateway {
   /// @param ttl up to [TemporaryKey#MAX_TTL]
   /// @param sessionName recorded in the audit log
   /// @throws SkerryException TOKEN_REFUSED if no binding of the user accepts the token
+  @Routed(CLUSTER)
   IssuedKey issueTemporaryKey(String user, String token, Duration ttl, String sessionName)
       throws SkerryException;
 
@@ -51,16 +60,20 @@ public interface Gateway {
   /// revoked, its calls fail with UNAUTHENTICATED. The caller must close it before this client.
   ///
   /// @param newest supplies the key's most recent login, whose proof is presented for renewals
+  @Routed(PART)
   Skerry connect(Supplier<Login> newest);
 
   /// Returns a bucket, or empty if there is none with this name.
+  @Routed(CLUSTER)
   Optional<Entry> findBucket(String name) throws SkerryException;
 
   /// Returns all buckets in name order, regardless of who may use them.
+  @Routed(CLUSTER)
   List<Entry> listBuckets() throws SkerryException;
 
   /// Returns the value of [#CORS_ATTRIBUTE] for requests without credentials; empty if there is
   /// none.
+  @Routed(CLUSTER)
   String cors(Entry bucket) throws SkerryException;
 
   /// A signed request.
@@ -134,6 +147,7 @@ public interface Gateway {
   /// Finds buckets with a user's own identity. Obtained from `FileSystem.extension`. Thread-safe.
   interface Resolver {
     /// Returns the bucket with a path in [#NAMESPACE], and binds a new export to its directory.
+    @Routed(Route.NAMESPACE)
     Optional<Entry> resolve(String path) throws SkerryException;
   }
 }

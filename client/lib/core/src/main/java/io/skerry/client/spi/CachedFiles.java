@@ -1,8 +1,12 @@
 package io.skerry.client.spi;
 
+import static io.skerry.proto.annotation.Route.LOCAL;
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -44,19 +48,23 @@ public interface CachedFiles {
 
   /// Returns whether prefetching is worthwhile: the round trip to the namespace's leader takes 5 to
   /// 280 ms. The estimate needs about a second of activity.
+  @Routed(NAMESPACE)
   boolean isHighLatency(String path) throws SkerryException;
 
   /// Returns a file's attributes if they are cached under a valid delegation. Sends no request.
+  @Routed(NAMESPACE)
   Optional<CachedStatus> cachedStatus(String path) throws SkerryException;
 
   /// Returns a path's dentry if it is cached under a valid delegation. Sends no request. The dentry
   /// of a directory resolved by [#lookup] stays cached while the directory's entries change.
+  @Routed(NAMESPACE)
   Optional<DentryLease> cachedDentry(String path) throws SkerryException;
 
   /// Fetches directory entries with one request and caches those that the server delegates.
   ///
   /// @param after the name after which to start; empty for the beginning
   /// @param count maximum number of entries
+  @Routed(NAMESPACE)
   void prefetchListing(String directory, String after, int count) throws SkerryException;
 
   /// Opens files that are likely to be read soon, with one request.
@@ -64,16 +72,20 @@ public interface CachedFiles {
   /// @param paths 1 to 256 paths in one namespace
   /// @return results for the leading paths, at least one. A result is empty if the file cannot be
   ///   opened or the cache is disabled.
+  @Routed(NAMESPACE)
   List<Optional<PrefetchedFile>> prefetchFiles(List<String> paths) throws SkerryException;
 
   /// Returns a file's attributes and how long an external cache may serve them. That cache must be
   /// registered with [#setInvalidationListener].
+  @Routed(NAMESPACE)
   LeasedStatus statWithLease(String path) throws SkerryException;
 
   /// Like [#statWithLease], for path resolution. A directory's timestamps, size and link count may
   /// be stale, in which case the returned lease has already expired.
+  @Routed(NAMESPACE)
   LeasedStatus lookup(String path) throws SkerryException;
 
   /// Registers the listener for cache invalidations of this connection, replacing any other.
+  @Routed(LOCAL)
   void setInvalidationListener(CacheInvalidationListener listener);
 }

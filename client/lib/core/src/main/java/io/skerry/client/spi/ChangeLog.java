@@ -1,9 +1,12 @@
 package io.skerry.client.spi;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.ActivityEntry;
 import io.skerry.client.ActivityFilter;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +18,7 @@ public interface ChangeLog {
   ///
   /// @param position a [Page#next], or the sequence number of a change; 0 to start
   /// @param everywhere whether to include the changes in the rest of the namespace
+  @Routed(NAMESPACE)
   Page replay(String path, ActivityFilter filter, long position, boolean everywhere)
       throws SkerryException;
 
@@ -24,9 +28,11 @@ public interface ChangeLog {
   ///
   /// @param path any path in the namespace
   /// @return for each step, its failure if it had one
+  @Routed(NAMESPACE)
   List<Optional<SkerryException>> undo(String path, List<Step> steps) throws SkerryException;
 
   /// Returns the time by the clock of the namespace's leader.
+  @Routed(NAMESPACE)
   Instant now(String path) throws SkerryException;
 
   /// @param next 0 on the last page

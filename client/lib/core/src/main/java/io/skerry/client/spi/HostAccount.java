@@ -1,6 +1,9 @@
 package io.skerry.client.spi;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.List;
 
 /// A uid or gid that is or was in use in a cluster, for matching it with an account of the caller's
@@ -17,6 +20,7 @@ public record HostAccount(
   public interface Source {
     /// Returns the accounts of the cluster that serves a path. Repeated calls are cheap while they
     /// do not change.
+    @Routed(NAMESPACE)
     List<HostAccount> list(String path) throws SkerryException;
   }
 }

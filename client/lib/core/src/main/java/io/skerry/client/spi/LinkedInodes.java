@@ -1,6 +1,9 @@
 package io.skerry.client.spi;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.util.Collection;
 import java.util.Set;
 
@@ -12,5 +15,6 @@ public interface LinkedInodes {
   ///
   /// @param path any entry in the namespace of the inodes
   /// @throws SkerryException NOT_FOUND or PERMISSION_DENIED if `path` cannot be looked up
+  @Routed(NAMESPACE)
   Set<Long> find(String path, Collection<Long> inodes) throws SkerryException;
 }

@@ -1,11 +1,14 @@
 package io.skerry.client.spi;
 
+import static io.skerry.proto.annotation.Route.NAMESPACE;
+
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.annotation.Routed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +27,7 @@ public interface WriteDelegation extends AutoCloseable {
     /// @param onRecall called when the holder must commit its changes and close the delegation;
     ///   must not block
     /// @throws SkerryException if none is granted, in which case ordinary calls may still succeed
+    @Routed(NAMESPACE)
     WriteDelegation acquire(String path, Runnable onRecall) throws SkerryException;
   }
 

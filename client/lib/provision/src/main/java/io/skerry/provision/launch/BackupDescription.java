@@ -1,6 +1,9 @@
 package io.skerry.provision.launch;
 
+import static io.skerry.proto.annotation.JsonFormat.PLAIN;
+
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.annotation.JsonAs;
 import io.skerry.transport.net.HostPort;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +16,7 @@ import java.util.List;
 /// @param workerName a name that a new worker can have
 public record BackupDescription(
     String cluster,
-    long id,
+    @JsonAs(PLAIN) long id,
     Instant created,
     List<Long> otherIds,
     List<Server> servers,

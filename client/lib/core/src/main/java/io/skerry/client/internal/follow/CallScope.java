@@ -3,31 +3,16 @@ package io.skerry.client.internal.follow;
 import io.skerry.client.FileStatus;
 import io.skerry.client.ShareStatus;
 import io.skerry.client.TrashedFile;
-import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.spi.ChangeLog;
-import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Set;
 
 /// Derives the namespace of an API call from its first argument.
 final class CallScope {
-  private static final Set<String> NAMESPACE_ADMINISTRATION =
-      Set.of("grantRole", "updateNamespace");
 
   private CallScope() {}
 
-  /// Returns the namespace, or the empty string if the call has none.
-  ///
-  /// @param fileApi whether the method was reached through `FileSystem`
-  static String of(boolean fileApi, Method method, List<?> arguments) {
-    boolean named =
-        fileApi
-            || (method.getDeclaringClass() == ClusterAdmin.class
-                && NAMESPACE_ADMINISTRATION.contains(method.getName()));
-    return named ? of(arguments) : "";
-  }
-
-  private static String of(Object argument) {
+  /// Returns the namespace, or the empty string for the root or an empty list.
+  static String of(Object argument) {
     if (argument instanceof String path) {
       return ofPath(path);
     } else if (argument instanceof List<?> list) {

@@ -6,12 +6,12 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.OpenOutcome;
-import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.follow.SiteTracker.Target;
 import io.skerry.client.internal.location.KnownLocations;
 import io.skerry.client.internal.location.KnownLocations.Tenure;
 import io.skerry.client.spi.NamespaceSite;
+import io.skerry.proto.annotation.Routed;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
 /// call's namespace. A call that a former primary has refused is repeated at the new one. Readers,
 /// writers, listings and feeds stay with the cluster that opened them. Thread-safe.
 ///
-/// It is a dynamic proxy because the same rule applies to some two hundred methods.
+/// It is a dynamic proxy because a few rules cover some three hundred methods, each of which
+/// declares its rule with [Routed].
 final class RoutingProxy implements InvocationHandler {
   private final SiteTracker tracker;
   private final Function<SiteConnection, ?> select;
-  private final boolean fileApi;
 
   /// For a [NamespaceSite], the only cluster to use.
   private final Optional<Pin> pin;
@@ -49,16 +49,14 @@ final class RoutingProxy implements InvocationHandler {
 
   private record Pin(String namespace, Target target) {}
 
-  private RoutingProxy(
-      SiteTracker tracker, Function<SiteConnection, ?> select, boolean fileApi, Optional<Pin> pin) {
+  private RoutingProxy(SiteTracker tracker, Function<SiteConnection, ?> select, Optional<Pin> pin) {
     this.tracker = tracker;
     this.select = select;
-    this.fileApi = fileApi;
     this.pin = pin;
   }
 
   static <T> T of(Class<T> type, SiteTracker tracker, Function<SiteConnection, T> select) {
-    return new RoutingProxy(tracker, select, type == FileSystem.class, Optional.empty()).as(type);
+    return new RoutingProxy(tracker, select, Optional.empty()).as(type);
   }
 
   private <T> T as(Class<T> type) {
@@ -80,16 +78,16 @@ final class RoutingProxy implements InvocationHandler {
     } else if (method.isDefault()) {
       return InvocationHandler.invokeDefault(proxy, method, arguments);
     }
-    return switch (method.getName()) {
-      case "createAll" -> createAll((List<NewEntry>) arguments[0]);
-      case "openAll" -> openAll((List<String>) arguments[0]);
-      case "setAll" -> setAll((List<Map.Entry<String, EntryAttributes>>) arguments[0]);
-      case "extension" -> extension((Class<?>) arguments[0], method);
-      case "renewCertificate" -> call(tracker.home(), method, arguments);
-      default ->
-          method.getExceptionTypes().length > 0
-              ? route(method, arguments)
-              : withoutRequest(method, arguments);
+    return switch (method.getAnnotation(Routed.class).value()) {
+      case NAMESPACE -> route(CallScope.of(arguments[0]), method, arguments);
+      case CLUSTER -> route("", method, arguments);
+      case HOME -> call(tracker.home(), method, arguments);
+      case LOCAL -> call(defaultConnection(), method, arguments);
+      case PART -> part(method, arguments);
+      case EXTENSION -> extension((Class<?>) arguments[0], method);
+      case EACH_ENTRY -> createAll((List<NewEntry>) arguments[0]);
+      case EACH_PATH -> openAll((List<String>) arguments[0]);
+      case EACH_CHANGE -> setAll((List<Map.Entry<String, EntryAttributes>>) arguments[0]);
     };
   }
 
@@ -106,12 +104,8 @@ final class RoutingProxy implements InvocationHandler {
     return pin.map(it -> it.target().connection()).orElseGet(tracker::home);
   }
 
-  /// A method that cannot fail either returns another part of the API, or is local.
-  private @Nullable Object withoutRequest(Method method, Object[] arguments) throws Throwable {
+  private Object part(Method method, Object[] arguments) {
     Class<?> type = method.getReturnType();
-    if (!type.isInterface() || !type.getName().startsWith(Skerry.class.getPackageName())) {
-      return call(defaultConnection(), method, arguments);
-    }
     return arguments.length == 0
         ? children.computeIfAbsent(type, any -> child(type, method))
         : child(type, method, arguments);
@@ -128,7 +122,7 @@ final class RoutingProxy implements InvocationHandler {
                 : new IllegalStateException(e);
           }
         };
-    RoutingProxy child = new RoutingProxy(tracker, derived, fileApi, pin);
+    RoutingProxy child = new RoutingProxy(tracker, derived, pin);
     Object unused = child.delegate(defaultConnection()); // rejects invalid arguments now
     return child.as(type);
   }
@@ -150,7 +144,7 @@ final class RoutingProxy implements InvocationHandler {
             .flatMap(route -> route.handovers().stream())
             .filter(it -> it.atMillis() <= tenure.sinceMillis())
             .toList(),
-        new RoutingProxy(tracker, select, fileApi, Optional.of(new Pin(namespace, target)))
+        new RoutingProxy(tracker, select, Optional.of(new Pin(namespace, target)))
             .as(FileSystem.class),
         () -> tracker.known().tenure(namespace).equals(tenure));
   }
@@ -170,9 +164,7 @@ final class RoutingProxy implements InvocationHandler {
         ErrorCode.MOVED, "/" + scope, SiteTracker.movedText(tracker.known(), scope));
   }
 
-  private @Nullable Object route(Method method, Object[] arguments) throws Throwable {
-    List<Object> list = Arrays.asList(arguments);
-    String scope = CallScope.of(fileApi, method, list);
+  private @Nullable Object route(String scope, Method method, Object[] arguments) throws Throwable {
     while (true) {
       Target target = target(scope);
       try {
@@ -181,7 +173,7 @@ final class RoutingProxy implements InvocationHandler {
         if (!shouldRepeat(scope, target, e)) {
           throw explain(scope, e);
         }
-        if (CallScope.isBoundToCluster(list) && hasMoved(scope, target)) {
+        if (CallScope.isBoundToCluster(Arrays.asList(arguments)) && hasMoved(scope, target)) {
           throw moved(scope);
         }
       }
